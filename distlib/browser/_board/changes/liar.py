@@ -2,13 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 from typing import Any, Self
 
 from distlib.browser._board.changes.change import Change
-from distlib.browser._board.display import Entry, Happening, Label, Stake, Token
+from distlib.browser._board.display import Entry, Happening, Label, Stake
 from distlib.browser._board.displays.liar import TONES, VOTERS, Liar
+from distlib.browser._board.tableaux.pieces import Piece
+from distlib.browser._board.tableaux.saloon import courtroom, poll
 from distlib.node import Message, Node, Send, Step, World
 
 
@@ -121,6 +123,22 @@ class _Framing(Liar):
             return [Entry(f"Counted: {item.title()}", shade=_CANDIDATES.index(item), symbol=item)]
         return [Entry("Not in yet", is_firm=False, symbol="question")]
 
+    def tableau(self, world: World) -> Iterable[Piece]:
+        (cat,) = world.of(_Teller)
+        return courtroom({VOTERS[voter]: sorted(cat.choices(voter)) for voter in _ELECTORATE}, cat.quorum, cat.bought)
+
+    def dead_end(self, world: World) -> str:
+        (cat,) = world.of(_Teller)
+        if cat.bought:
+            return "Something else got a majority first, and Cat has spent the only coin."
+        if "liar" not in cat.voters:
+            return "You voted two ways in your own name, so Cat has banned you."
+        return (
+            "You voted for pizza, so voting for the pony would get you banned."
+            if "pizza" in cat.choices("liar")
+            else ""
+        )
+
     def offer(self, source: str, target: str, message: Any) -> str:
         if source != "liar":
             return ""
@@ -158,19 +176,17 @@ class _Framing(Liar):
 
     def stake(self, world: World) -> Stake:
         (cat,) = world.of(_Teller)
-        labels = ("Cat’s count: Bike", "Pizza", "Pony")
-        figures = [(label, str(cat.count(item))) for label, item in zip(labels, _CANDIDATES, strict=True)]
         if self.harm(world):
-            return Stake("A majority of one, with a spotless record.", "bad", figures)
+            return Stake("A majority of one, with a spotless record.", "bad")
         if cat.bought:
-            return Stake(f"The coin has gone on a {cat.bought}.", "good", figures)
+            return Stake(f"The coin has gone on a {cat.bought}.", "good")
         if "liar" not in cat.voters:
-            return Stake("You’re banned, and so is your pony.", "good", figures)
+            return Stake("You’re banned, and so is your pony.", "good")
         if cat.voters == ["liar"]:
-            return Stake("Only one voter is left, and it’s you.", "wait", figures)
+            return Stake("Only one voter is left, and it’s you.", "wait")
         if len(cat.voters) < len(_ELECTORATE):
-            return Stake("Two voters are left.", "wait", figures)
-        return Stake("Nobody but you wants a pony.", "good", figures)
+            return Stake("Two voters are left.", "wait")
+        return Stake("Nobody but you wants a pony.", "good")
 
     def harm(self, world: World) -> str:
         return "" if _no_pony(world) else "Only the liar still has a vote"
@@ -259,6 +275,15 @@ class _TwoPolls(Liar):
         text = f"Needs “Yes” from {missing}" if missing else f"Bought a {node.item}"
         return [Entry(text, shade=1, is_firm=not missing, symbol="plane" if node.item == "jet" else "pizza")]
 
+    def tableau(self, world: World) -> Iterable[Piece]:
+        (bob,) = world.of(_Treasurer)
+        asked = [VOTERS[name] for name, node in world.nodes.items() if isinstance(node, _Signer) and node.was_asked]
+        votes = {VOTERS[voter]: is_yes for voter, is_yes in bob.votes}
+        return poll(bob.item, votes, asked, has_passed=bob.has_bought)
+
+    def dead_end(self, world: World) -> str:
+        return ""  # an old “Yes” can always be resent
+
     def offer(self, source: str, target: str, message: Any) -> str:
         return "Ask Bob for a jet" if source == "liar" else ""
 
@@ -290,17 +315,13 @@ class _TwoPolls(Liar):
     def stake(self, world: World) -> Stake:
         (bob,) = world.of(_Treasurer)
         is_fed = bob.has_bought or bob.item == "jet"
-        figures = [("Budget", "$12"), ("Spent", "$9,000,012" if self.harm(world) else "$12" if is_fed else "$0")]
-        tokens = [Token("pizza", is_missing=not is_fed), Token("plane", is_missing=not self.harm(world))]
         if self.harm(world):
-            return Stake("Every signature was real.", "bad", figures, tokens)
+            return Stake("Every signature was real.", "bad")
         if bob.item == "jet":
             is_stuck = not all(is_yes for _, is_yes in bob.votes) or all(each.was_asked for each in world.of(_Signer))
             note = "Nobody wants a jet. What could you resend?" if is_stuck else "The poll on the jet is open."
-            return Stake(note, "wait", figures, tokens)
-        return Stake(
-            "Now you can ask for your jet." if is_fed else "First, there’s a poll on lunch.", "good", figures, tokens
-        )
+            return Stake(note, "wait")
+        return Stake("Now you can ask for your jet." if is_fed else "First, there’s a poll on lunch.", "good")
 
     def harm(self, world: World) -> str:
         return "" if _no_jet(world) else "Voted for pizza, got a jet"

@@ -8,7 +8,8 @@ from typing import Any
 
 from distlib.browser._board.changes.change import Change
 from distlib.browser._board.display import Happening, Label, Stake
-from distlib.browser._board.displays.tickets import RIDERS, Tickets, aboard, head_count, office
+from distlib.browser._board.displays.tickets import RIDERS, Tickets, aboard, office
+from distlib.browser._board.tableaux.fairground import Tally
 from distlib.node import CancelTimer, Save, Send, World
 
 mistakes: Any = import_module("distlib.consistency.leader_election.mistakes")
@@ -141,6 +142,15 @@ class _Reserving(_Hotfix):
                 return self._explain_write(str(step.source), step.subject.count, counter)
         return super().explain(step)
 
+    def tally(self, world: World) -> Tally:
+        (counter,) = world.of(_ReservedCounter)
+        return Tally(counter.count, notice=f"{counter.reader.title()} only" if counter.reader else "Closed")
+
+    def dead_end(self, world: World) -> str:
+        if "bob" not in self.writers(world):
+            return "Bob is no longer the last reader, so Dolly can’t be counted."
+        return "Ann’s new write used up her turn, so the tally will refuse her old one."
+
     def _explain_write(self, desk: str, count: int, counter: Any) -> str:
         clerk = desk.title()
         if not counter.reader:
@@ -156,10 +166,10 @@ class _Reserving(_Hotfix):
         if len(writers) == len(RIDERS):
             return super().stake(world)
         if not writers:
-            return head_count(world, "Dolly isn’t counted yet.", "wait")
+            return Stake("Dolly isn’t counted yet.", "wait")
         if writers[0] == "ann":
-            return head_count(world, "Dolly was never counted, so she can’t be erased.", "wait")
-        return head_count(world, "Dolly is counted, and enjoying the view.", "wait")
+            return Stake("Dolly was never counted, so she can’t be erased.", "wait")
+        return Stake("Dolly is counted, and enjoying the view.", "wait")
 
     def harm(self, world: World) -> str:
         return "" if office.nothing_lost(world) else "A pony among the stars"
@@ -217,7 +227,15 @@ class _Renewing(_Hotfix):
         return super().explain(step)
 
     def stake(self, world: World) -> Stake:
-        return head_count(world, *self._note(world), shows_ghosts=True)
+        return Stake(*self._note(world))
+
+    def dead_end(self, world: World) -> str:
+        ann: Any = world.nodes["ann"]
+        if ann.done:
+            return "Ann has heard “Done!”, so she won’t count Rex again."
+        if ("disk", "ann", office.Count(2, 0)) in world.in_flight:
+            return "Ann read 0 both times, so she can only set the tally to 1."
+        return ""
 
     def _note(self, world: World) -> tuple[str, str]:
         ann: Any = world.nodes["ann"]

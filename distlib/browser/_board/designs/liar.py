@@ -11,6 +11,7 @@ from distlib.browser._board.changes.script import Move
 from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option, Panel
 from distlib.browser._board.display import Entry, Label, Stake
 from distlib.browser._board.displays.liar import ITEMS, VOTERS, Liar, RememberingVoter, purchases
+from distlib.browser._board.tableaux.saloon import Outcome
 from distlib.fault_tolerance.byzantine.protocol import Vote, Voter, all_decided
 from distlib.node import Message, Send, Step, World
 
@@ -132,6 +133,13 @@ class _SignedVotes(Liar):
         if _has_lost(name, world):
             return [*places, Entry("Cat", shade=3, is_firm=False, symbol="ban")]
         return places + [Entry("…", is_firm=False, symbol="question")] * (node.quorum - len(places))
+
+    def outcome(self, world: World) -> Outcome:
+        if _has_lost("b", world):
+            return "foiled"
+        if all(not voter.decided and len(voter.votes) == len(world.nodes) for voter in world.of(Voter)):
+            return "veto"
+        return super().outcome(world)
 
     def offer(self, source: str, target: str, message: Any) -> str:
         return "Send an old vote" if isinstance(message, _OldVote) else super().offer(source, target, message)

@@ -10,7 +10,8 @@ from distlib.browser._board.changes.script import Move
 from distlib.browser._board.changes.tickets import GHOST, PromptDesk, mistakes
 from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option, Panel
 from distlib.browser._board.display import Entry, Happening, Label, Stake
-from distlib.browser._board.displays.tickets import RIDERS, Tickets, head_count, office, rider
+from distlib.browser._board.displays.tickets import RIDERS, Tickets, office, rider
+from distlib.browser._board.tableaux.fairground import Ending
 from distlib.node import Message, Send, World
 
 
@@ -92,7 +93,7 @@ class _Designed(Tickets):
 
     def message_from(self, source: str, message: Any) -> Label:
         label = self.message(message)
-        return label._replace(detail=f"{source.title()}’s job 1") if isinstance(message, office.Write) else label
+        return label._replace(detail=f"{RIDERS[source]}’s ticket") if isinstance(message, office.Write) else label
 
     def status(self, name: str, world: World) -> Label:
         if name in RIDERS and self._are_both_counted(world):
@@ -103,6 +104,10 @@ class _Designed(Tickets):
         if name in RIDERS and self._are_both_counted(world):
             return [rider(name, "{} is counted", shade=2)]
         return super().entries(name, world)
+
+    def ending(self, world: World) -> Ending:
+        (counter,) = world.of(_Counter)
+        return "home" if counter.checks_jobs and self._are_both_counted(world) else super().ending(world)
 
     def _are_both_counted(self, world: World) -> bool:
         """Return whether the count is right, and no later token has been used to read it."""
@@ -115,7 +120,7 @@ class _Designed(Tickets):
     def stake(self, world: World) -> Stake:
         if _nobody_counted_twice(world):
             return super().stake(world)
-        return head_count(world, "Rex was counted twice.", "bad")
+        return Stake("Rex was counted twice.", "bad")
 
     def harm(self, world: World) -> str:
         return super().harm(world) if _nobody_counted_twice(world) else GHOST
@@ -188,11 +193,11 @@ def _story(fence: str, repeat: str) -> dict[str, Any]:
             Move("deliver lock>ann Granted", "She starts over by reading the tally."),
             Move("deliver ann>disk Read", "It answers 1, which is Dolly."),
             Move("deliver disk>ann Count", "Ann works out 1 + 1."),
-            Move("deliver ann>disk Write(token 3", "The tally hasn’t done Ann’s job 1 yet, so that makes 2."),
+            Move("deliver ann>disk Write(token 3", "The tally hasn’t accepted Rex’s ticket yet, so that makes 2."),
         ),
         "why": (
             "Bob’s read shuts out older keys, so no late write can slip in before he sets the tally. "
-            "A retry may have a new key, but it keeps its job number, so nobody is counted twice."
+            "A retry may have a new key, but it has the same ticket (a request ID), so nobody is counted twice."
         ),
         "last_word": "A fence that goes all the way round. I did supply the first half.",
     }
@@ -226,8 +231,8 @@ _LATE_WRITE = (
     Panel("bob/happy horse", "Bob will read the tally, add Dolly, and write it back."),
 )
 _REPEATS = (
-    Option("token", "Accept each key once", "The tally ignores a second write with the same key.", "ticket"),
-    Option("job", "Accept each job once", "Ann and Bob number their jobs. The tally ignores a repeat.", "page"),
+    Option("token", "Accept each key once", "The tally ignores a second write with the same key.", "lock"),
+    Option("job", "Accept each ticket once", "Each rider has one ticket, which is sent with the write.", "ticket"),
 )
 _RETRY = (
     Panel("ann/happy dog-face", "Ann puts Rex on the tally."),

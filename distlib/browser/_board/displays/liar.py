@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any, ClassVar, Self
 
-from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Stake, Token
+from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Stake
 from distlib.browser._board.displays.story import Story
+from distlib.browser._board.tableaux.pieces import Piece
+from distlib.browser._board.tableaux.saloon import Count, Outcome, two_counts
 from distlib.fault_tolerance.byzantine.protocol import Voter, count, same_decision
 from distlib.node import Step, World
 
@@ -47,6 +49,12 @@ def purchases(world: World) -> dict[str, str]:
 def _picture(value: str, text: str, *, is_firm: bool = True) -> Entry:
     """Return a large picture of what a vote would buy."""
     return Entry(text, shade=[*ITEMS].index(value), is_firm=is_firm, symbol=ITEMS[value])
+
+
+def _count_of(voter: Voter) -> Count:
+    """Return a voter's part in the tableau."""
+    backers = {item: [VOTERS[name] for name in VOTERS if (name, vote) in voter.votes] for vote, item in ITEMS.items()}
+    return Count(VOTERS[voter.name], ITEMS[voter.value], backers, voter.quorum, ITEMS.get(voter.decided, ""))
 
 
 def _is_outvoted(step: Happening) -> bool:
@@ -105,6 +113,7 @@ class Liar(Story):
     last_word = "He voted both ways? Is that allowed? I’m going to ban it."
     scenery = "saloon"
     top: Sequence[str] = ("liar",)
+    acted_out: Sequence[str] = (*VOTERS,)
     names: ClassVar = VOTERS
     symbols: ClassVar = dict.fromkeys("abc", "person")
 
@@ -129,6 +138,19 @@ class Liar(Story):
             return [_picture(node.decided, f"Bought the {ITEMS[node.decided]}")]
         tally = {value: count(node.votes, value) for value in ITEMS}
         return [_picture(value, "1 vote" if n == 1 else f"{n} votes", is_firm=n > 0) for value, n in tally.items()]
+
+    def tableau(self, world: World) -> Iterable[Piece]:
+        counts = [_count_of(voter) for voter in world.of(Voter)]
+        return two_counts(counts, self.outcome(world), has_cat="c" in world.nodes)
+
+    def outcome(self, world: World) -> Outcome:
+        """Return how the vote ends in the tableau, or an empty string while it is still open."""
+        if self.harm(world):
+            return "spent twice"
+        return "fair" if len(purchases(world)) > 1 else ""
+
+    def dead_end(self, world: World) -> str:
+        return "Ann and Bob chose the same thing, so the coin is spent only once." if len(purchases(world)) > 1 else ""
 
     def offer(self, source: str, target: str, message: Any) -> str:
         return f"Vote “{BALLOTS[message.value]}”" if source == "liar" else ""
@@ -158,17 +180,14 @@ class Liar(Story):
 
     def stake(self, world: World) -> Stake:
         bought = purchases(world)
-        items = {*bought.values()}
-        figures = [("Coins owned", "1"), ("Coins spent", str(len(items)))]
-        tokens = [Token(item, is_missing=item not in items) for item in ITEMS.values()]
         if self.harm(world):
-            return Stake("Two majorities, and Mal is in both.", "bad", figures, tokens)
+            return Stake("Two majorities, and Mal is in both.", "bad")
         if not bought:
-            return Stake("Nothing has two votes yet.", "good", figures, tokens)
+            return Stake("Nothing has two votes yet.", "good")
         (buyer, item), *others = bought.items()
         if others:
-            return Stake(f"Both chose the {item}, so that’s all Mal gets.", "good", figures, tokens)
-        return Stake(f"{buyer} has spent the coin, and told nobody…", "wait", figures, tokens)
+            return Stake(f"Both chose the {item}, so that’s all Mal gets.", "good")
+        return Stake(f"{buyer} has spent the coin, and told nobody…", "wait")
 
     def harm(self, world: World) -> str:
         return "" if same_decision(world) else "One coin, spent twice"

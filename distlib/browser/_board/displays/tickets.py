@@ -6,12 +6,14 @@ on that key: "key 1" or "key 2".
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Sequence
+from collections.abc import Hashable, Iterable, Sequence
 from importlib import import_module
 from typing import Any, ClassVar
 
 from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Stake
 from distlib.browser._board.displays.story import Story
+from distlib.browser._board.tableaux.fairground import Attendant, Ending, Tally, fairground
+from distlib.browser._board.tableaux.pieces import Piece
 from distlib.node import World
 
 office: Any = import_module("distlib.consistency.leader_election.protocol")
@@ -58,6 +60,7 @@ class Tickets(Story):
 
     top = ("ann", "bob")
     scenery = "fairground"
+    acted_out = ("ann", "bob", "lock", "disk")
     names: ClassVar = {"ann": "Ann", "bob": "Bob", "lock": "Key booth", "disk": "Rider tally"}
     symbols: ClassVar = {"ann": "person", "bob": "person", "lock": "shop", "disk": "page"}
 
@@ -93,13 +96,13 @@ class Tickets(Story):
         return Label(f"has key {node.token}")
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        """Show who has the key, the riders on the tally, or a desk's rider and its new count."""
+        """Show who has the key, the number on the tally, or a desk's rider and its new count."""
         node: Any = world.nodes[name]
         if name == "lock":
             text = f"{node.holder.title()} has key {node.token}" if node.holder else "No key is out"
             return [Entry(text, shade=3, is_firm=bool(node.holder), symbol="lock")]
         if name == "disk":
-            return self._tally(world)
+            return [Entry(_riders(node.count), shade=2, symbol="page")]
         if self.is_erased(name, world):
             return [rider(name, "{} is erased!", shade=4)]
         if node.done:  # a desk knows only once the counter's reply has arrived
@@ -108,18 +111,32 @@ class Tickets(Story):
             return [rider(name, f"{_riders(value)} + " + f"{{}} = {value + 1}".replace(" ", "\N{NO-BREAK SPACE}"))]
         return [rider(name, "Must count {}", is_firm=False)]
 
-    def _tally(self, world: World) -> Sequence[Entry]:
-        """Draw the riders included in the count, with a ghost for a rider who was counted twice."""
-        count, writers = _count(world), self.writers(world)
-        if not count:
-            return [Entry(_riders(0), shade=2, is_firm=False, symbol="blank")]
-        if count == 1:
-            return [rider(writers[-1], "1 rider: {}", shade=2)]
-        riders = [rider(desk, shade=2) for desk in dict.fromkeys(writers)]
-        riders += [Entry("Ghost", shade=4, symbol="mask")] * (count - len(riders))
-        if count > len(RIDERS):  # three names don't fit on a phone
-            return [each._replace(text=str(number)) for number, each in enumerate(riders, 1)]
-        return riders
+    def tableau(self, world: World) -> Iterable[Piece]:
+        riders = [RIDERS[desk] for desk in dict.fromkeys(self.writers(world))]
+        ghosts = ["Ghost"] * (_count(world) - len(riders))
+        ending = self.ending(world)
+        if ending == "stranded":
+            riders = [rider for desk, rider in RIDERS.items() if self.is_erased(desk, world)]
+        attendants = [self._attendant(desk, world) for desk in RIDERS]
+        return fairground(attendants, self.tally(world), ghosts if ending == "haunted" else riders + ghosts, ending)
+
+    def _attendant(self, name: str, world: World) -> Attendant:
+        desk: Any = world.nodes[name]
+        key = desk.token if _has_token(desk) else 0
+        is_refused = ("disk", name, office.Refused(key)) in world.in_flight
+        belief = self.value_read(name, world)
+        return Attendant(name.title(), key, _has_expired(name, world), belief, bool(desk.done), is_refused)
+
+    def tally(self, world: World) -> Tally:
+        """Return the counter's part in the tableau."""
+        counter: Any = world.nodes["disk"]
+        return Tally(counter.count, fenced_key=max(counter.newest - 1, 0))
+
+    def ending(self, world: World) -> Ending:
+        """Return how the day ends in the tableau, or an empty string while the wheel is still turning."""
+        if not office.nothing_lost(world):
+            return "stranded"
+        return "haunted" if self.harm(world) else ""
 
     def disk(self, name: str, saved: Any) -> str:
         return ""  # nothing can crash, so the disk doesn't matter
@@ -151,14 +168,14 @@ class Tickets(Story):
 
     def stake(self, world: World) -> Stake:
         if not office.nothing_lost(world):
-            return head_count(world, f"{RIDERS[_OTHER[self.writers(world)[-1]]]} was counted, then erased.", "bad")
+            return Stake(f"{RIDERS[_OTHER[self.writers(world)[-1]]]} was counted, then erased.", "bad")
         if _count(world) > aboard(world):
-            return head_count(world, "One rider was counted twice, but nobody was erased.", "wait")
+            return Stake("One rider was counted twice, but nobody was erased.", "wait")
         if _count(world) == len(_OTHER):
-            return head_count(world, "Rex and Dolly are counted, and will get home tonight.")
+            return Stake("Rex and Dolly are counted, and will get home tonight.")
         if _count(world):
-            return head_count(world, f"Only {RIDERS[self.writers(world)[-1]]} is counted so far.", "wait")
-        return head_count(world, "Nobody is counted yet.", "wait")
+            return Stake(f"Only {RIDERS[self.writers(world)[-1]]} is counted so far.", "wait")
+        return Stake("Nobody is counted yet.", "wait")
 
     def harm(self, world: World) -> str:
         return "" if office.nothing_lost(world) else "Stranded on the Ferris wheel"
@@ -201,7 +218,7 @@ class _LateWrite(Tickets):
         "deliver bob>disk Write",
     )
     prelude = _routine("ann")
-    opening = "Ann read 0, added Rex, and sent “Set to 1”."
+    opening = "Ann counts Rex, and Bob counts Dolly the pony. Each needs a key, which expires. Ann has read 0."
     experiments = (
         Experiment(
             "Yesterday’s key",
@@ -257,7 +274,17 @@ class _LateWrite(Tickets):
         if self.harm(world) or _count(world) >= len(_OTHER):
             return super().stake(world)
         note = self._after_a_write(world) if _count(world) else self._before_any_write(world)
-        return head_count(world, note, "wait")
+        return Stake(note, "wait")
+
+    def dead_end(self, world: World) -> str:
+        writers = self.writers(world)
+        if not writers:
+            return ""
+        if writers[0] == "bob":
+            return "Bob set the tally first, so the fence keeps Ann’s old write out."
+        if any(to == "bob" and isinstance(each, office.Count) and not each.count for _, to, each in world.in_flight):
+            return "No write that can still get in is based on a stale count."
+        return "Rex was counted before Bob read the tally, so Bob’s count includes him."
 
     def _before_any_write(self, world: World) -> str:
         """Say what the desks believe while the counter is at 0."""
@@ -293,15 +320,6 @@ class _LateWrite(Tickets):
 def aboard(world: World) -> int:
     """Return the number of riders on the wheel. A rider gets on when the counter accepts their desk's write."""
     return len({desk for _, desk, message in world.in_flight if isinstance(message, office.Written)})
-
-
-def head_count(world: World, note: str, tone: str = "good", *, shows_ghosts: bool = False) -> Stake:
-    """Return a stake with the number of riders on the wheel, the count, and the updates lost or applied twice."""
-    counter: Any = world.nodes["disk"]
-    ghosts = counter.count - aboard(world)
-    error = {"Ghosts": ghosts} if shows_ghosts or ghosts > 0 else {"Erased": counter.writes - counter.count}
-    figures = {"On the wheel": aboard(world), "Counted": counter.count, **error}
-    return Stake(note, tone, [(caption, str(value)) for caption, value in figures.items()])
 
 
 def _wants_lock(desk: Any) -> bool:
