@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import Any, Self
 
 from distlib.browser._board.changes.liar import Sender
 from distlib.browser._board.changes.script import Move
 from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option, Panel
-from distlib.browser._board.display import Entry, Label, Stake
+from distlib.browser._board.display import Label, Stake
 from distlib.browser._board.displays.liar import ITEMS, VOTERS, Liar, RememberingVoter, purchases
 from distlib.browser._board.tableaux.saloon import Outcome
 from distlib.fault_tolerance.byzantine.protocol import Vote, Voter, all_decided
@@ -19,8 +19,6 @@ _CHOICES = {"a": "x", "b": "y", "c": "x"}
 """How each honest voter votes in this week's poll."""
 _ELECTIONS = {"two of three": ("ab", 2), "three of four": ("abc", 3), "all four": ("abc", 4)}
 """The honest voters and the quorum for each option."""
-_MOST_PLACES = 3
-"""The largest quorum whose votes fit side by side on a card. A larger one is shown as a tally."""
 _THIS_WEEK = 7
 _COUNTED, _WITHHELD = 1, 2
 """The serial numbers of a voter's old votes: one that was delivered at the time, and one that the liar kept back."""
@@ -122,17 +120,6 @@ class _SignedVotes(Liar):
         if name == "c":
             return Label("both sides need her", "wait") if _both_need_cat(world) else Label("voted only “Bike”")
         return super().status(name, world) if purchases(world) else Label("wants both")
-
-    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        """Return one slot for each vote in a quorum, labelled with the voter's name once it is filled."""
-        node = world.nodes[name]
-        if not isinstance(node, Voter) or node.quorum > _MOST_PLACES:
-            return super().entries(name, world)
-        shade = [*ITEMS].index(node.value)
-        places = [Entry(voter, shade=shade, symbol=ITEMS[node.value]) for voter in _backers(node)]
-        if _has_lost(name, world):
-            return [*places, Entry("Cat", shade=3, is_firm=False, symbol="ban")]
-        return places + [Entry("…", is_firm=False, symbol="question")] * (node.quorum - len(places))
 
     def outcome(self, world: World) -> Outcome:
         if _has_lost("b", world):

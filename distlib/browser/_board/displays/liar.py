@@ -137,7 +137,7 @@ class Liar(Story):
         if node.decided:
             return [_picture(node.decided, f"Bought the {ITEMS[node.decided]}")]
         tally = {value: count(node.votes, value) for value in ITEMS}
-        return [_picture(value, "1 vote" if n == 1 else f"{n} votes", is_firm=n > 0) for value, n in tally.items()]
+        return [_picture(value, f"{BALLOTS[value]}: {n}", is_firm=n > 0) for value, n in tally.items()]
 
     def tableau(self, world: World) -> Iterable[Piece]:
         counts = [_count_of(voter) for voter in world.of(Voter)]

@@ -30,7 +30,7 @@ class Tally(NamedTuple):
     notice: str = ""
 
 
-_GHOST, _MOON, _TORCH = picture("ghost"), picture("crescent-moon"), picture("flashlight")
+_GHOST, _TORCH = picture("ghost"), picture("flashlight")
 _ENVELOPE, _BALLOON, _COBWEB = picture("envelope"), picture("balloon"), picture("spider-web")
 _SPARKLES = picture("sparkles")
 _ON_FOOT = {"Rex": picture("dog"), "Dolly": picture("horse")}
@@ -67,7 +67,7 @@ def fairground(attendants: Sequence[Attendant], tally: Tally, riders: Sequence[s
     for attendant in attendants:
         yield from _at_closing_time(attendant.name, ending) if ending else _at_work(attendant, tally.value)
     if is_night:
-        yield Sign(_CRIES[riders[0]], -128, -132, "wait", 24, turn=-8, motion="shake", key="cry")
+        yield Sign(_CRIES[riders[0]], -140, -132, "wait", 24, turn=-8, motion="shake", key="cry")
     elif ending:
         yield Prop(_SPARKLES, _TALLY_X, -122, 44, motion="bounce")
     elif any(attendant.is_refused for attendant in attendants):
@@ -85,9 +85,10 @@ def _digit(value: int, colour: Colour, x: float, y: float, size: float, key: str
 
 def _night() -> Iterator[Piece]:
     yield Shape("M-900-900H900V-22H-900z", "black")
+    yield Shape("M-900-22H900V900H-900z", "slate")
     yield Shape("M-900-22H900V900H-900z", "black", is_faint=True)
     yield Shape(_STARS, "white")
-    yield Prop(_MOON, 150, -122, 54)
+    yield Shape(disc(0, 0, 36), "gold", _HUB_X, _HUB_Y - _RADIUS - 8)  # the moon, against which a dark pony shows up
 
 
 def _wheel(riders: Sequence[str], turn: float) -> Iterator[Piece]:
@@ -99,7 +100,7 @@ def _wheel(riders: Sequence[str], turn: float) -> Iterator[Piece]:
         angle = radians(135 + turn - 90 * seat)
         x, y = round(_HUB_X + _RADIUS * cos(angle)), round(_HUB_Y + _RADIUS * sin(angle))
         for rider in riders[seat : seat + 1]:
-            yield Prop(_SEATED[rider], x, y + 12, 52, key=rider, motion="bounce")
+            yield Prop(_SEATED[rider], x, y + 10, 52, key=rider, motion="bounce")
         yield Shape("M-26 5h52q-2 21-18 21h-16q-16 0-18-21z", colour, x, y, key=f"cabin {seat}", motion="sway")
 
 
@@ -130,7 +131,7 @@ def _at_work(attendant: Attendant, count: int) -> Iterator[Piece]:
         return
     mood: Mood = "shocked" if attendant.is_refused else "calm" if attendant.belief is None else "smug"
     yield Person(name, x, 6, "wave", mood, is_flipped=is_right)
-    yield from _key(attendant, 166 * side)
+    yield from _key(attendant, 162 * side)
     if attendant.belief is not None and not attendant.is_refused:
         text = f"It says {attendant.belief}." if attendant.belief == count else f"It’s still {attendant.belief}."
         yield Sign(text, 192 * side, -122, "thought", 18, key=f"{name}’s belief", motion="bounce")

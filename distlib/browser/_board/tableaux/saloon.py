@@ -22,12 +22,13 @@ class Count(NamedTuple):
 
 _ITEMS = {"bike": picture("bicycle"), "pizza": picture("pizza"), "pony": picture("horse"), "jet": picture("airplane")}
 _COIN, _COBWEB, _STOP = picture("coin"), picture("spider-web"), picture("stop-sign")
-_SPARKLES, _DUST = picture("sparkles"), picture("dashing-away")
+_SPARKLES = picture("sparkles")
 _SIDES = {"Ann": -1, "Bob": 1}
 _SHELVES = {"bike": -60, "pizza": -6}
 _BOARD_X = 114
 _HALF_COIN = "M0 0a24 24 0 0 1 0-48l-6 10l9 9l-9 10l8 9z"
 _BARS = "".join(f"M{x} 6v-116" for x in (-48, -22, 22, 48)) + "M-52-110h104M-52 6h104M-48-34h96"
+_RECEIPT = "M-94-46q14 4 14 24t22 24h190"
 _PLACES = {"Ann": -188, "Mal": -62, "Bob": 188}
 """Where each voter stands while Cat is counting."""
 _CAT_X = 68
@@ -114,7 +115,7 @@ def _getaway() -> Iterator[Piece]:
         yield Shape(_HALF_COIN, "gold", 124 * side, -117, is_flipped=side > 0)
     yield Prop(_ITEMS["bike"], 0, 12, 112, key="bike", is_flipped=True, motion="bounce")
     yield Person("Mal", -12, -30, "sit", "silly", scale=1.1, motion="bounce")
-    yield Prop(_ITEMS["pizza"], 40, -78, 62, key="pizza", turn=15, motion="bounce")
+    yield Prop(_ITEMS["pizza"], 42, -66, 52, key="pizza", turn=15, motion="bounce")
 
 
 def courtroom(votes: Mapping[str, Sequence[str]], quorum: int, bought: str) -> Iterator[Piece]:
@@ -124,7 +125,7 @@ def courtroom(votes: Mapping[str, Sequence[str]], quorum: int, bought: str) -> I
         items, is_banned = votes[name], len(votes[name]) > 1
         if name == "Mal" and is_won:
             yield Prop(_ITEMS["pony"], x + 8, 10, 130, is_flipped=True, motion="bounce")
-            yield Person(name, x - 4, -52, "sit", "silly", _ITEMS["pizza"], motion="bounce")
+            yield Person(name, x - 4, -52, "sit", "silly", motion="bounce")
             continue
         mood = _mood_in_court(name, votes, bought)
         yield Person(name, x, 4, "hang" if is_banned else "stand", mood, is_flipped=x > 0)
@@ -138,7 +139,7 @@ def courtroom(votes: Mapping[str, Sequence[str]], quorum: int, bought: str) -> I
     yield Person("Cat", _CAT_X, -14, "shrug" if is_won else "point", "sheepish" if is_won else "calm", is_flipped=True)
     yield Shape(box(0, 6, 80, 48) + box(0, -40, 92, 9), "wood", _CAT_X)
     if is_won:
-        yield Sign("Unanimous!", _CAT_X, -128, "speech", 18, key="verdict")
+        yield Sign("Carried, 1–0.", _CAT_X, -128, "speech", 18, key="verdict")
     elif bought:
         yield Prop(_ITEMS[bought], _CAT_X, 10, 84, motion="bounce")
         yield Sign("Sold!", _CAT_X, -128, "speech", 18, key="verdict")
@@ -173,7 +174,7 @@ def poll(item: str, votes: Mapping[str, bool], asked: Sequence[str], *, has_pass
     yield Person("Bob", -115, 6, "point", "happy" if has_passed else "calm")
     yield Person("Mal", 118, 6, "cheer" if item == "jet" and any(votes.values()) else "stand", "smug", is_flipped=True)
     yield Shape("M-46 6l10-40M46 6l-10-40" + box(0, -24, 140, 138), "wood", width=7)
-    yield Shape(box(0, -24, 140, 138), "gold" if has_passed else "sand")
+    yield Shape(box(0, -24, 140, 138), "gold" if has_passed else "white")
     yield Prop(_ITEMS[item], 0, -94, 64, key=item, motion="bounce")
     for name, x in (("Ann", -34), ("Cat", 34)):
         yield from _signed_vote(name, x, is_yes=votes.get(name))
@@ -184,7 +185,7 @@ def _signed_vote(name: str, x: float, *, is_yes: bool | None) -> Iterator[Piece]
     if is_yes is None:
         yield Shape(paper, "slate", x, width=2, is_dashed=True, key=f"{name}’s place")
     else:
-        yield Shape(paper, "white", x, key=f"{name}’s paper")
+        yield Shape(paper, "sand", x, key=f"{name}’s paper")
         mark = "M4-60l7 9l13-20" if is_yes else "M6-69l17 18M23-69l-17 18"
         yield Shape(mark, "green" if is_yes else "red", x, width=6, key=f"{name}’s mark", motion="bounce")
     yield Person(name, x - 13, -34, scale=0.45, is_faint=is_yes is None, key=f"{name}’s signature")
@@ -192,8 +193,8 @@ def _signed_vote(name: str, x: float, *, is_yes: bool | None) -> Iterator[Piece]
 
 def _take_off() -> Iterator[Piece]:
     yield Person("Bob", -125, 6, "carry", "shocked", motion="shake")
-    yield Shape("M-94-50q14 4 14 26t22 24h90q20 0 20-10t-14-4", "white", width=15)
-    yield Prop(_DUST, -42, -24, 56)
-    yield Person("Mal", 52, -66, "cheer", "silly", scale=0.95, motion="bounce")
-    yield Prop(_ITEMS["jet"], 6, -8, 165, key="jet", turn=25, motion="bounce")
+    yield Shape(_RECEIPT, "white", width=17)
+    yield Shape(_RECEIPT, "slate", width=2, is_dashed=True)
+    yield Prop(_ITEMS["jet"], 14, 4, 175, key="jet", turn=25, motion="bounce")
+    yield Person("Mal", 84, -72, "sit", "silly", scale=0.95, motion="bounce")
     yield Sign("$9,000,012?!", -135, -116, "bad", 22, turn=-5, motion="shake")
