@@ -150,9 +150,9 @@ class Tickets(Story):
             case office.Granted():
                 return Label(f"You have {key}")
             case office.Read():
-                return Label(f"How many riders? ({key})")
+                return Label(f"How many? ({key})")
             case office.Write():
-                return Label(f"Set to {_riders(message.count)} ({key})", "wait")
+                return Label(f"Set to {message.count} ({key})", "wait")
             case office.Count():
                 return Label(f"{_riders(message.count)} so far")
             case office.Refused():
@@ -277,14 +277,20 @@ class _LateWrite(Tickets):
         return Stake(note, "wait")
 
     def dead_end(self, world: World) -> str:
-        writers = self.writers(world)
-        if not writers:
+        lock: Any = world.nodes["lock"]
+        counter: Any = world.nodes["disk"]
+        borrowers = {desk for _, desk, each in world.in_flight if isinstance(each, office.Granted)}
+        if lock.token >= _SECOND_KEY and len(borrowers) == 1:
+            return "Both keys went to the same person. It takes two people to erase a rider."
+        if not counter.count:
             return ""
-        if writers[0] == "bob":
-            return "Bob set the tally first, so the fence keeps Ann’s old write out."
-        if any(to == "bob" and isinstance(each, office.Count) and not each.count for _, to, each in world.in_flight):
-            return "No write that can still get in is based on a stale count."
-        return "Rex was counted before Bob read the tally, so Bob’s count includes him."
+        second = _OTHER[self.writers(world)[0]]
+        is_misled = any(("disk", second, office.Count(key, 0)) in world.in_flight for key in range(lock.token + 1))
+        if second == "bob" and not is_misled:
+            return "Rex was counted before Bob read the tally, so Bob’s count includes him."
+        if counter.written >= _SECOND_KEY:
+            return "Key 2 has set the tally, so the fence keeps out any write with key 1."
+        return "No write that can still get in is based on a stale count."
 
     def _before_any_write(self, world: World) -> str:
         """Say what the desks believe while the counter is at 0."""
