@@ -222,7 +222,7 @@ def _draft(fence: str, repeat: str) -> Draft:
 
 _FENCES = (
     Option("expiry", "Fence when the booth warns", "Its “Key 1 has expired” message shuts out key 1.", "timer"),
-    Option("read", "Fence when Bob reads", "His “How many?” shuts out key 1.", "lens"),
+    Option("read", "Fence when Bob reads", "His “How many riders?” shuts out key 1.", "lens"),
     Option("write", "Fence when Bob writes", "His “Set to 1” shuts out key 1.", "disk"),
 )
 _LATE_WRITE = (

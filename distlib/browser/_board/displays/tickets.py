@@ -150,7 +150,7 @@ class Tickets(Story):
             case office.Granted():
                 return Label(f"You have {key}")
             case office.Read():
-                return Label(f"How many? ({key})")
+                return Label(f"How many riders? ({key})")
             case office.Write():
                 return Label(f"Set to {message.count} ({key})", "wait")
             case office.Count():
