@@ -58,7 +58,6 @@ def test_only_a_signed_date_stops_a_replay(check):
 def test_the_winning_replay_shows_that_both_quorums_need_the_same_honest_voter():
     designs = BLUEPRINTS[NAME].level(games.arguments(NAME))["designs"]
     (design,) = (design for design in designs if design["verdict"] == "holds")
-    cards = {card["id"]: card for card in design["attack"][-1]["scene"]["nodes"]}
-    assert [entry["text"] for entry in cards["a"]["entries"]] == ["Ann", "Mal", "Cat"]
-    assert [entry["text"] for entry in cards["b"]["entries"]] == ["Bob", "Mal", "Cat"]
-    assert cards["b"]["entries"][-1]["symbol"] == "ban"
+    figurines = {piece["key"] for piece in design["attack"][-1]["scene"]["tableau"] if piece["kind"] == "person"}
+    assert {"Ann’s bike Mal", "Ann’s bike Cat", "Bob’s pizza Mal", "Bob’s bike Cat"} <= figurines
+    assert "Bob’s pizza Cat" not in figurines

@@ -63,11 +63,11 @@ def test_dolly_is_the_second_rounds_only_victim():
     assert {scene["stake"]["note"] for scene in scenes if scene["won"]} == {"Dolly was counted, then erased."}
 
 
-def test_the_figures_tell_an_erased_rider_from_one_who_was_never_counted():
+def test_only_an_erased_rider_is_left_on_the_wheel_at_night():
     board = Board(display=DISPLAYS[NAME], **puzzle(NAME))
-    for keys, erased in (((BOB_WRITES, ANN_WRITES), "0"), ((ANN_WRITES, BOB_WRITES), "1")):
+    for keys, ending in (((BOB_WRITES, ANN_WRITES), ""), ((ANN_WRITES, BOB_WRITES), "stranded")):
         last = board._steps_of([*KEY_EXPIRES, READ, ANSWER, SET, *keys])[-1]
-        assert dict(board.display.stake(board.space.world(last.state)).figures)["Erased"] == erased
+        assert board.display.ending(board.space.world(last.state)) == ending
 
 
 def third_round(*keys):
@@ -92,17 +92,16 @@ def test_a_late_acknowledgement_stops_anns_retry():
     assert not [move for move in moves if move["key"].startswith("timer ann 1")]
 
 
-def test_dolly_replaces_rex_on_the_tallys_card():
+def test_the_tally_shows_only_a_number_so_it_looks_the_same_once_rex_is_erased():
     board = Board(display=DISPLAYS[NAME], **puzzle(NAME))
     steps = board._steps_of([*KEY_EXPIRES, READ, ANSWER, SET, ANN_WRITES, BOB_WRITES])[-2:]
     cards = [board.display.entries("disk", board.space.world(step.state)) for step in steps]
-    assert [[entry.symbol for entry in card] for card in cards] == [["puppy"], ["pony"]]
+    assert [[entry.text for entry in card] for card in cards] == [["1 rider"], ["1 rider"]]
 
 
-def test_the_figures_show_a_ghost_as_one_more_than_is_on_the_wheel():
+def test_a_ghost_rides_the_wheel_once_rex_is_counted_twice():
     scenes = CHANGES[NAME][1].level(puzzle(NAME))["scenes"]
-    figures = {(each["caption"], each["value"]) for s in scenes if s["won"] for each in s["stake"]["figures"]}
-    assert figures == {("On the wheel", "1"), ("Counted", "2"), ("Ghosts", "1")}
+    assert all(any(piece["key"] == "Ghost" for piece in s["tableau"]) == bool(s["won"]) for s in scenes)
 
 
 def test_a_ghost_is_the_only_way_to_win_while_bob_waits_for_ann():
