@@ -12,6 +12,7 @@ from distlib.browser._board.display import Entry, Happening, Label, Stake
 from distlib.browser._board.displays.scores import Leased, lease_clock
 from distlib.browser._board.displays.scores_nodes import site
 from distlib.browser._board.displays.scores_story import FANS, SCORE, Scores, holder_of, node_of
+from distlib.browser._board.tableaux.scores import Doing, Gag
 from distlib.node import CancelTimer, Node, Send, World
 
 ERROR = "Please hold"
@@ -140,10 +141,32 @@ class _Holding(Scores):
         }[node.heard]
         return [Entry(text, shade=[*FANS].index(name), symbol=symbol)]
 
+    def has_had_turn(self, name: str, world: World) -> bool:
+        return node_of(name, world).state in {"calling", "posting"}
+
+    def has_expired(self, world: World) -> bool:
+        return True
+
+    def doing(self, name: str, world: World) -> Doing:
+        heard = node_of(name, world).heard
+        if heard == ERROR or self.harm(world):
+            return "fooled"
+        if any(target == name and message == _Row(PAGE, ERROR) for _, target, message in world.in_flight):
+            return "on hold"
+        if heard:
+            return "cheering"
+        return super().doing(name, world)
+
+    def gag(self, world: World) -> Gag:
+        return "nonsense" if self.harm(world) else ""
+
+    def dead_end(self, world: World) -> str:
+        return "The real score is up, so the scoreboard won’t accept another post." if self.board(world).score else ""
+
     def message(self, message: Any) -> Label:
         match message:
             case _Row(text=text) if text == ERROR:
-                return Label(ERROR, "bad", symbol="pause")
+                return Label(ERROR, "bad", symbol="phone")
             case _Fill(text=text) if text == ERROR:
                 return Label("Post", "bad", f"“{ERROR}”")
             case _Refusal():
@@ -172,7 +195,7 @@ class _Holding(Scores):
         if self.harm(world):
             return Stake(f"Every fan who asks will be told “{ERROR}”.", "bad")
         if node_of("cache", world).pages:
-            return Stake("The real score is up. Undo, or start over.")
+            return Stake("The real score is up.")
         holder = holder_of(world)
         note = f"The scoreboard will accept only {holder}’s post." if holder else "The next fan to ask gets the lease."
         return Stake(note, "wait")

@@ -13,6 +13,7 @@ from distlib.browser._board.display import Entry, Happening, Label, Stake
 from distlib.browser._board.displays.scores import Leased
 from distlib.browser._board.displays.scores_nodes import runs, site
 from distlib.browser._board.displays.scores_story import FANS, Scores, holder_of, node_of, scoreboard
+from distlib.browser._board.tableaux.scores import Doing, Fan, Gag, Scoreboard
 from distlib.node import CancelTimer, Message, Node, Send, World
 
 OLD, NEW = "1–1", "2–1"
@@ -190,6 +191,27 @@ class Live(Scores):
             return [Entry(f"{OLD}. Yawn.", shade=1, symbol="bench")]
         return super().entries(name, world)
 
+    def fan(self, name: str, world: World) -> Fan:
+        cache = node_of("cache", world)
+        quoted = (m.lease for *ends, m in world.in_flight if name in ends and isinstance(m, Fetch | Row | Fill))
+        if not (lease := max(quoted, default=0)) or cache.pages:
+            return Fan(self.doing(name, world))
+        is_valid = cache.holder == name and cache.lease == lease
+        return Fan(self.doing(name, world), "valid" if is_valid else "expired", lease)
+
+    def doing(self, name: str, world: World) -> Doing:
+        node = node_of(name, world)
+        return "yawning" if node.state == "served" and node.score == OLD else super().doing(name, world)
+
+    def board(self, world: World) -> Scoreboard:
+        cache = node_of("cache", world)
+        if not (holder := holder_of(world)):
+            return Scoreboard(cache.pages, notice="" if cache.pages or not cache.knows_of_goal else "GOAL!")
+        return Scoreboard("", holder, f"Lease {cache.lease}: {holder}", "clock" if cache.clock() else "")
+
+    def gag(self, world: World) -> Gag:
+        return "" if is_fresh(world) else "stale"
+
     def message(self, message: Any) -> Label:
         match message:
             case _Goal():
@@ -197,11 +219,11 @@ class Live(Scores):
             case _Grant():
                 return Label(f"Lease {message.lease}", detail="call the reporter", symbol="ticket")
             case Fetch():
-                return Label("Phone call", detail=f"lease {message.lease}", symbol="phone")
+                return Label("Phone call", "wait", f"lease {message.lease}", "phone")
             case Fill():
-                return Label(f"Post {message.score}", detail=f"lease {message.lease}")
+                return Label(f"Post {message.score}", detail=f"lease {message.lease}", symbol="scoreboard")
             case _Hit():
-                return Label(f"It’s {message.score}")
+                return Label(f"It’s {message.score}", symbol="scoreboard")
         return super().message(message)
 
     def stake(self, world: World) -> Stake:
@@ -214,7 +236,7 @@ class Live(Scores):
         if cache.pages == OLD:
             return f"The scoreboard says {OLD}, but “Goal!” will erase that."
         if not any(isinstance(message, Fill) and message.score == OLD for *_, message in world.in_flight):
-            return "The old score is gone. Undo, or start over."
+            return "The old score is gone."
         return f"It’s {NEW}, but Ann’s {OLD} is still in flight."
 
     def explain(self, step: Happening) -> str:
@@ -269,6 +291,21 @@ class _Stale(Live):
             text = f"Accepts posts signed “{holder}”" if holder else "Accepts no posts"
             return [Entry(text, shade=2, symbol="check" if holder else "cross")]
         return super().entries(name, world)
+
+    def doing(self, name: str, world: World) -> Doing:
+        if name == "r2":
+            doings: dict[str, Doing] = {OLD: "yawning", NEW: "cheering"}
+            return doings.get(node_of("cache", world).pages, "away")
+        return super().doing(name, world)
+
+    def dead_end(self, world: World) -> str:
+        cache = node_of("cache", world)
+        if cache.pages == NEW:
+            return f"{NEW} is up, so Ann won’t get another lease."
+        if not cache.knows_of_goal:
+            return f"{OLD} went up too early, because “Goal!” will erase it." if cache.pages else ""
+        is_kept = any(isinstance(message, Fill) and message.score == OLD for *_, message in world.in_flight)
+        return "" if is_kept else f"Ann’s {OLD} is gone. It had to arrive after “Goal!”, while she held a lease."
 
     def message(self, message: Any) -> Label:
         label = super().message(message)

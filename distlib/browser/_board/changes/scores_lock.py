@@ -12,6 +12,7 @@ from distlib.browser._board.changes.scores_redial import REDIAL
 from distlib.browser._board.display import Entry, Happening, Label, Stake
 from distlib.browser._board.displays.scores_nodes import site
 from distlib.browser._board.displays.scores_story import CHAIR, FANS, SCORE, Scores, holder_of, node_of
+from distlib.browser._board.tableaux.scores import Fan, Gag, Scoreboard
 from distlib.node import CancelTimer, Node, Send, World
 from distlib.runtimes.trace import Kind
 
@@ -114,10 +115,33 @@ class _Checking(Scores):
         }[node.state]
         return [Entry(text, shade=[*FANS].index(name), symbol=symbol)]
 
+    def has_had_turn(self, name: str, world: World) -> bool:
+        return node_of(name, world).state in {"calling", "served"}
+
+    def fan(self, name: str, world: World) -> Fan:
+        fan, cache = super().fan(name, world), node_of("cache", world)
+        is_trusted = cache.holder == name and cache.check == "answered" and fan.doing == "dialling"
+        return replace(fan, says="Still here!") if is_trusted else fan
+
+    def board(self, world: World) -> Scoreboard:
+        board, check = super().board(world), node_of("cache", world).check
+        if check == "answered":
+            return replace(board, notice=f"{board.holder} is fine!", gadget="heart")
+        return replace(board, notice=f"{board.holder}? Hello?", gadget="question") if check else board
+
+    def gag(self, world: World) -> Gag:
+        return "cut off" if self.harm(world) else ""
+
+    def dead_end(self, world: World) -> str:
+        if node_of("cache", world).pages:
+            return "The score is up, so nobody needs a turn any more."
+        if any(node_of(name, world).state == "served" for name in FANS):
+            return "A fan has heard the score. Only one who is still on the phone can get stuck."
+        return "Stranding a fan takes a lost call and a check, and you have too few left."
+
     def message(self, message: Any) -> Label:
         labels = {
             site.Miss: Label("Your turn", symbol="ticket"),
-            site.Fetch: Label("Who’s winning?", symbol="question"),
             Ping: Label("Still there?", symbol="question"),
             Heartbeat: Label("Still here!", "good", symbol="heart"),
         }
@@ -158,7 +182,7 @@ class _Checking(Scores):
         if self.harm(world):
             return Stake(self.when_stuck, "bad")
         if node_of("cache", world).pages:
-            return Stake("The score is up. Undo, or start over.")
+            return Stake("The score is up.")
         return Stake(f"It’s {holder_of(world)}’s job to fetch the score.", "wait")
 
     def harm(self, world: World) -> str:

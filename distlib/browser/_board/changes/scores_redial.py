@@ -10,7 +10,8 @@ from distlib.browser._board.changes.change import Change
 from distlib.browser._board.changes.scores import PAGE, Heartbeat, Ping, Reporter
 from distlib.browser._board.display import Entry, Happening, Label, Stake
 from distlib.browser._board.displays.scores_nodes import site
-from distlib.browser._board.displays.scores_story import CHAIR, SCORE, Scores, node_of
+from distlib.browser._board.displays.scores_story import CHAIR, FANS, SCORE, Scores, holder_of, node_of
+from distlib.browser._board.tableaux.scores import Doing, Fan, Gag, Scoreboard
 from distlib.node import CancelTimer, Node, Send, World
 from distlib.runtimes.trace import Kind
 
@@ -63,17 +64,18 @@ class Checker(Node[Any, Any]):
     is_checking: bool = False
     has_call_waiting: bool = False
     pages: str = ""
+    turn: str = "r1"  # the last reader that was given the lock
 
     @property
     def holder(self) -> str:
         """The reader that holds the lock."""
-        return "" if self.pages else "r1"
+        return "" if self.pages else self.turn
 
     def on_start(self, saved: Any) -> Any:
         return self, (_CHECK,)
 
     def on_timer(self, name: Hashable) -> Any:
-        return replace(self, is_checking=True), (Send("r1", Ping()), _REDIAL)
+        return replace(self, is_checking=True), (Send(self.turn, Ping()), _REDIAL)
 
     def on_message(self, source: str, message: Any) -> Any:
         match message:
@@ -87,7 +89,8 @@ class Checker(Node[Any, Any]):
 
     def post(self) -> Any:
         """Store the score, acknowledge it, and stop checking."""
-        return type(self)(pages=SCORE), (Send("r1", site.Hit()), CancelTimer("check"), CancelTimer("redial"))
+        node = type(self)(pages=SCORE, turn=self.turn)
+        return node, (Send(self.turn, site.Hit()), CancelTimer("check"), CancelTimer("redial"))
 
 
 def is_in_flight(world: World, *kinds: type) -> bool:
@@ -97,7 +100,8 @@ def is_in_flight(world: World, *kinds: type) -> bool:
 
 def has_no_deadlock(world: World) -> bool:
     """The holder and the cache aren't each waiting for the other to pick up."""
-    is_mutual = node_of("r1", world).has_call_waiting and node_of("cache", world).has_call_waiting
+    cache = node_of("cache", world)
+    is_mutual = node_of(cache.turn, world).has_call_waiting and cache.has_call_waiting
     return not is_mutual or is_in_flight(world, Heartbeat)
 
 
@@ -127,11 +131,11 @@ class Ringing(Scores):
         if is_posted:
             return Label("filled") if name == "cache" else Label("has the score", "good")
         tone = "bad" if self.harm(world) else "wait"
-        if name == "r2":
+        if name in FANS and name != node_of("cache", world).turn:
             return Label("still waiting", tone)
         if node.has_call_waiting:
             return Label("busy, a call is waiting", tone)
-        return Label("line busy", tone) if name == "r1" or node.is_checking else Label("line free")
+        return Label("line busy", tone) if name in FANS or node.is_checking else Label("line free")
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
         node = node_of(name, world)
@@ -140,16 +144,49 @@ class Ringing(Scores):
         if name == "r1" and node_of("cache", world).has_call_waiting:
             return [Entry("↓ Waiting for the scoreboard", shade=4, symbol="scoreboard")]
         if name == "cache" and node.is_checking:
-            return [Entry("Ringing Ann", shade=2, symbol="phone")]
+            return [Entry(f"Ringing {FANS[node.turn]}", shade=2, symbol="phone")]
         if name == "cache" and not node.pages:
             return [Entry("No score yet", shade=2, symbol="blank")]
         if name in {"cache", "database"}:
             return super().entries(name, world)
         if node_of("cache", world).pages:
             return [Entry(f"{SCORE}! Hooray!", shade=int(name == "r2"), symbol="heart")]
-        if name == "r2":
+        if name != node_of("cache", world).turn:
             return [CHAIR if self.harm(world) else Entry("Who’s winning?", shade=1, symbol="question")]
         return [Entry(f"Ringing the {'reporter' if node.state == 'calling' else 'scoreboard'}", symbol="phone")]
+
+    def doing(self, name: str, world: World) -> Doing:
+        cache, state = node_of("cache", world), getattr(node_of(name, world), "state", "waiting")
+        doings: dict[str, Doing] = {"calling": "dialling", "posting": "ringing the board"}
+        return "asleep" if state == "gone" else "cheering" if cache.pages else doings.get(state, "waiting")
+
+    def has_had_turn(self, name: str, world: World) -> bool:
+        return self.doing(name, world) != "waiting"
+
+    def fan(self, name: str, world: World) -> Fan:
+        fan = super().fan(name, world)
+        if node_of("cache", world).holder == name and node_of(name, world).has_call_waiting:
+            return replace(fan, says="You first!" if self.gag(world) == "deadlock" else "I’m busy!")
+        return fan
+
+    def board(self, world: World) -> Scoreboard:
+        board, cache = super().board(world), node_of("cache", world)
+        if cache.has_call_waiting:
+            notice = "No, you first!" if self.gag(world) == "deadlock" else "I’m busy!"
+            return replace(board, notice=notice, gadget="phone")
+        if cache.is_checking:
+            return replace(board, notice=f"Ringing {board.holder}", gadget="phone")
+        return board if cache.pages else replace(board, gadget="phone")
+
+    def gag(self, world: World) -> Gag:
+        return "" if has_no_deadlock(world) else "deadlock"
+
+    def dead_end(self, world: World) -> str:
+        if node_of("cache", world).pages:
+            return "The scoreboard’s line was free, so Ann got through, and the score is up."
+        if node_of("cache", world).has_call_waiting and is_in_flight(world, Heartbeat):
+            return "Ann has answered the check, and her reply will free the scoreboard’s line."
+        return "You have too few checks or redials left to keep both lines busy."
 
     def message(self, message: Any) -> Label:
         labels = {
@@ -197,8 +234,8 @@ class Ringing(Scores):
         if self.harm(world):
             return Stake("Ann and the scoreboard are waiting for each other.", "bad")
         if node_of("cache", world).pages:
-            return Stake("The score is up. Undo, or start over.")
-        return Stake("Ann must get the score, then ring the scoreboard.", "wait")
+            return Stake("The score is up.")
+        return Stake(f"{holder_of(world)} must get the score, then ring the scoreboard.", "wait")
 
     def harm(self, world: World) -> str:
         return "" if has_no_deadlock(world) else "No, you hang up!"

@@ -14,6 +14,7 @@ from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Op
 from distlib.browser._board.display import Entry, Label, Stake
 from distlib.browser._board.displays.scores_nodes import runs, site
 from distlib.browser._board.displays.scores_story import FANS, Scores, is_fetching, node_of
+from distlib.browser._board.tableaux.scores import Doing, Gag
 from distlib.node import CancelTimer, Node, Send, World
 
 
@@ -111,12 +112,24 @@ class _Designed(Live):
             return [Entry("On hold", shade=[*FANS].index(name), symbol="pause")]
         return super().entries(name, world)
 
+    def doing(self, name: str, world: World) -> Doing:
+        if not _caches_no_error(world):
+            return "fooled"
+        doing = super().doing(name, world)
+        is_held = any(target == name and _is_error(message) for _, target, message in world.in_flight)
+        return "on hold" if is_held and doing == "dialling" else doing
+
+    def gag(self, world: World) -> Gag:
+        if not _caches_no_error(world):
+            return "nonsense"
+        return "party" if node_of("cache", world).pages == NEW else super().gag(world)
+
     def message(self, message: Any) -> Label:
         if not _is_error(message):
             return super().message(message)
         if isinstance(message, Fill):
             return Label(f"Post: {ERROR}", "bad", f"lease {message.lease}")
-        return Label(ERROR, "bad", symbol="pause")
+        return Label(ERROR, "bad", symbol="phone")
 
     def stake(self, world: World) -> Stake:
         if _caches_no_error(world):

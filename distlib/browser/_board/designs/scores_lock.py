@@ -2,17 +2,18 @@
 
 from __future__ import annotations
 
-from collections.abc import Hashable
+from collections.abc import Hashable, Sequence
 from dataclasses import dataclass, replace
 from typing import Any, ClassVar
 
-from distlib.browser._board.changes.scores import PAGE, Reporter
-from distlib.browser._board.changes.scores_redial import Checker, Holder, Ringing, Waiter, has_no_deadlock, is_in_flight
+from distlib.browser._board.changes.scores import PAGE, Ping, Reporter
+from distlib.browser._board.changes.scores_redial import Checker, Holder, Ringing, has_no_deadlock, is_in_flight
 from distlib.browser._board.changes.script import Move
 from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option, Panel
-from distlib.browser._board.display import Happening, Label, Stake
+from distlib.browser._board.display import Entry, Happening, Label, Stake
 from distlib.browser._board.displays.scores_nodes import site
-from distlib.browser._board.displays.scores_story import SCORE, node_of
+from distlib.browser._board.displays.scores_story import FANS, SCORE, holder_of, node_of
+from distlib.browser._board.tableaux.scores import Gag
 from distlib.node import CancelTimer, Message, Send, World
 
 _MOST_CALLS = 3
@@ -23,7 +24,45 @@ class _Warning(Message):
     """The holder's request that the cache start no more checks."""
 
 
-class _WarningHolder(Holder):
+@dataclass(frozen=True)
+class _NobodyHome(Message):
+    """The reply to a check on a reader that has left."""
+
+
+class _Fan(Holder):
+    """A reader that may leave if it starts with the lock, and otherwise is "waiting" until it is given the lock."""
+
+    def on_start(self, saved: Any) -> Any:
+        if self.state == "waiting":
+            return self, ()
+        node, effects = self.dial()
+        return node, (*effects, site.timer("patience", 1.0))
+
+    def on_timer(self, name: Hashable) -> Any:
+        if name == "patience":
+            return replace(self, state="gone", has_call_waiting=False), (CancelTimer("redial"),)
+        return super().on_timer(name)
+
+    def on_message(self, source: str, message: Any) -> Any:
+        if self.state == "gone":
+            return self, (Send(source, _NobodyHome()),) if isinstance(message, Ping) else ()
+        if self.state == "waiting":  # a check also tells it that it has the lock, in case the grant was lost
+            return replace(self, state="calling").dial()
+        return super().on_message(source, message)
+
+
+class _HandingChecker(Checker):
+    """A cache that passes the lock to the second reader when it finds that the first has left."""
+
+    def on_message(self, source: str, message: Any) -> Any:
+        if not isinstance(message, _NobodyHome) or source != self.holder:
+            return super().on_message(source, message)
+        if self.has_call_waiting:
+            return self.post()
+        return type(self)(turn="r2"), (Send("r2", site.Miss()), CancelTimer("redial"), site.timer("check", 1.0))
+
+
+class _WarningHolder(_Fan):
     """A holder that sends a warning before it calls the cache."""
 
     def dial(self) -> Any:
@@ -31,7 +70,7 @@ class _WarningHolder(Holder):
         return node, (Send("cache", _Warning()), *effects) if self.state == "posting" else effects
 
 
-class _WarnedChecker(Checker):
+class _WarnedChecker(_HandingChecker):
     """A cache that cancels its next check when it is warned."""
 
     def on_message(self, source: str, message: Any) -> Any:
@@ -40,7 +79,7 @@ class _WarnedChecker(Checker):
         return super().on_message(source, message)
 
 
-class _YieldingChecker(Checker):
+class _YieldingChecker(_HandingChecker):
     """A cache that abandons its check when a post arrives."""
 
     def on_message(self, source: str, message: Any) -> Any:
@@ -62,9 +101,9 @@ class _RepeatingReporter(Reporter):
 
 def _calls_can_be_answered(world: World) -> bool:
     """A holder that is calling the database will retry, or its query is still in flight or being answered."""
-    ann = node_of("r1", world)
+    fan = node_of(node_of("cache", world).turn, world)
     is_repeating = bool(getattr(node_of("database", world), "caller", ""))
-    return ann.state != "calling" or ann.redials != 0 or is_repeating or is_in_flight(world, site.Fetch, site.Row)
+    return fan.state != "calling" or fan.redials != 0 or is_repeating or is_in_flight(world, site.Fetch, site.Row)
 
 
 def _is_posted(world: World) -> bool:
@@ -80,7 +119,7 @@ _ALL_FAULTS: dict[str, Any] = {
 _LOSSES: dict[str, Any] = {
     "messages": "multiset",
     "losses": _MOST_CALLS,
-    "timers": {"r1": _MOST_CALLS - 1, "cache": 1, "database": 0},
+    "timers": {"r1": _MOST_CALLS - 1, "r2": _MOST_CALLS - 1, "cache": 1, "database": 0},
     "eventually_possible": {},
     "always": {"calls can be answered": _calls_can_be_answered},
 }
@@ -88,7 +127,7 @@ _LOSSES: dict[str, Any] = {
 _NO_LOSSES: dict[str, Any] = {
     **_LOSSES,
     "losses": 0,
-    "timers": {"r1": 0, "cache": 1, "database": 0},
+    "timers": {"r1": 0, "r2": 0, "cache": 1, "database": 0},
     "always": _ALL_FAULTS["always"],
 }
 
@@ -97,12 +136,35 @@ class _Designed(Ringing):
     """Shows any of the designs."""
 
     triumph = "Pestering pays"
-    timers: ClassVar = {**Ringing.timers, "repeat": "Repeat the answer"}
+    timers: ClassVar = {**Ringing.timers, "repeat": "Repeat the answer", "patience": "Go home"}
 
     def action(self, name: str, timer: Hashable, world: World) -> str:
-        return self.timer(name, timer)
+        if timer == "patience" and (node_of(name, world).state != "calling" or node_of("cache", world).is_checking):
+            return ""  # the engineer sends Ann home only at the start
+        return f"Check on {holder_of(world)}" if timer == "check" else self.timer(name, timer)
+
+    def status(self, name: str, world: World) -> Label:
+        if name in FANS and node_of(name, world).state in {"gone", "waiting"}:
+            return Label("has left") if name == "r1" else Label("waiting", "bad" if self.harm(world) else "wait")
+        return super().status(name, world)
+
+    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
+        if name == "r1" and node_of(name, world).state == "gone":
+            return [Entry("Gone home to bed", symbol="bed")]
+        if name == "r2" and node_of(name, world).state == "waiting" and not self.harm(world):
+            return [Entry("Who’s winning?", shade=1, symbol="question")]
+        return super().entries(name, world)
+
+    def gag(self, world: World) -> Gag:
+        if not _calls_can_be_answered(world):
+            return "cut off"
+        return "party" if _is_posted(world) else super().gag(world)
 
     def message(self, message: Any) -> Label:
+        if isinstance(message, _NobodyHome):
+            return Label("Nobody home", "bad", symbol="bed")
+        if isinstance(message, site.Miss):
+            return Label("Your turn", symbol="ticket")
         return Label("Don’t ring me", symbol="ban") if isinstance(message, _Warning) else super().message(message)
 
     def explain(self, step: Happening) -> str:
@@ -172,17 +234,23 @@ _ENDINGS: dict[str, dict[str, Any]] = {
     "retry": {
         "so_far": _DIALLED,
         "script": (
-            Move(_LOSE, "The engineer tries your old trick, and loses the call."),
-            Move(_REDIAL, "Ann redials."),
-            Move(_CALL, "The reporter picks up."),
-            Move(_ANSWER, "Ann rings the scoreboard."),
-            Move(_CHECK, "Now your other trick: the scoreboard rings Ann."),
-            Move(_PING, "Ann’s line is busy."),
-            Move(_POST, f"The scoreboard hangs up, and takes her call. Up goes {SCORE}!"),
+            Move("timer r1 patience", "The engineer tries your first trick, and sends Ann home."),
+            Move(_LOSE, "Her call goes missing too."),
+            Move(_CHECK, "The scoreboard checks on Ann."),
+            Move(_PING, "Her answering machine picks up."),
+            Move("deliver r1>cache _NobodyHome", "The turn passes to Bob."),
+            Move("deliver cache>r2 Miss", "Bob dials the reporter."),
+            Move("lose r2>database", "Your second trick: the engineer loses the call."),
+            Move("timer r2 redial", "Bob redials."),
+            Move("deliver r2>database", "The reporter picks up."),
+            Move("deliver database>r2", "Bob rings the scoreboard."),
+            Move(_CHECK, "Your third trick: the scoreboard rings Bob."),
+            Move("deliver cache>r2 Ping", "Bob’s line is busy."),
+            Move("deliver r2>cache Fill", f"The scoreboard hangs up, and takes his call. Up goes {SCORE}!"),
         ),
         "why": (
-            "Redialling makes up for lost calls, and the scoreboard gives way, so there’s no circular wait. Retry "
-            "until you’re done, and when two sides can wait for each other, make one give way."
+            "Checks catch a fan who has left, and redialling makes up for lost calls. The scoreboard gives way, so "
+            "there’s no circular wait. When two sides can wait for each other, make one give way."
         ),
         "last_word": "Keep asking, and give way. My five-year-old does half of that.",
     },
@@ -190,13 +258,14 @@ _ENDINGS: dict[str, dict[str, Any]] = {
 """Each attack and its explanation, keyed by the option that it targets."""
 
 _REDIALS = {"repeat": 0, "retry": None, "thrice": _MOST_CALLS - 1}
-_CHECKERS = {"rare": Checker, "warn": _WarnedChecker, "yield": _YieldingChecker}
+_CHECKERS = {"rare": _HandingChecker, "warn": _WarnedChecker, "yield": _YieldingChecker}
 
 
 def _draft(calling: str, crossing: str) -> Draft:
+    fan = _WarningHolder if crossing == "warn" else _Fan
     nodes = {
-        "r1": (_WarningHolder if crossing == "warn" else Holder)(_REDIALS[calling]),
-        "r2": Waiter(),
+        "r1": fan(_REDIALS[calling]),
+        "r2": fan(_REDIALS[calling], "waiting"),
         "cache": _CHECKERS[crossing](),
         "database": _RepeatingReporter() if calling == "repeat" else Reporter(),
     }
@@ -208,7 +277,7 @@ def _draft(calling: str, crossing: str) -> Draft:
 BLUEPRINTS = {
     "a page for two": Blueprint(
         goal="Get the score up.",
-        premise="Round 2 dealt with Ann going home. Now she stays, but any message can be slow or lost.",
+        premise="If a check finds that Ann has gone home, Bob takes over. Any message can be slow or lost.",
         decisions=(
             Decision(
                 "calling",

@@ -6,6 +6,7 @@ from collections.abc import Hashable, Sequence
 from typing import Any, ClassVar
 
 from distlib.browser._board.display import Display, Entry, Experiment, Guarantee, Happening, Label
+from distlib.browser._board.displays.scores_dead_ends import no_lockout, no_second_request, no_stampede
 from distlib.browser._board.displays.scores_nodes import WITH_LEASE, WITH_LOCK, site
 from distlib.browser._board.displays.scores_story import (
     CHAIR,
@@ -19,6 +20,7 @@ from distlib.browser._board.displays.scores_story import (
     node_of,
     told,
 )
+from distlib.browser._board.tableaux.scores import Doing, Gag
 from distlib.node import World
 
 
@@ -156,9 +158,17 @@ class Locked(Scores):
     def message(self, message: Any) -> Label:
         if isinstance(message, site.Miss):
             return Label("Your turn", symbol="ticket")
-        return (
-            Label("Who’s winning?", symbol="question") if isinstance(message, site.Fetch) else super().message(message)
-        )
+        return super().message(message)
+
+    def doing(self, name: str, world: World) -> Doing:
+        is_refused = _is_waiting_for_ann(name, world) or (name == "r2" and self.gag(world))
+        return "refused" if is_refused and node_of(name, world).state == "waiting" else super().doing(name, world)
+
+    def gag(self, world: World) -> Gag:
+        return "ages" if self.harm(world) and node_of("r2", world).has_heard_wait else ""
+
+    def dead_end(self, world: World) -> str:
+        return no_lockout(world)
 
     def explain(self, step: Happening) -> str:
         match step.subject:
@@ -220,6 +230,9 @@ class _QueuingBehindHimself(Scores):
             return [Entry("Waiting for some guy called Bob", shade=1, symbol="bench")]
         return lease_clock(world) if name == "cache" else super().entries(name, world)
 
+    def gag(self, world: World) -> Gag:
+        return "two Bobs"
+
     def outlook(self, world: World) -> str:
         return "Bob can have a turn as soon as Bob has finished."
 
@@ -269,6 +282,7 @@ class Leased(Scores):
             ),
             last_word="Only one of them had the lease. The other merely believed it.",
             rule="Only one fan at a time gets a lease to call.",
+            dead_end=no_stampede,
         ),
         Guarantee(
             "Bob is refused the lease only if Ann has it.",
@@ -282,6 +296,7 @@ class Leased(Scores):
             last_word="I planned for two fans. I didn’t expect both of them to be Bob.",
             rule="There are only two fans, and a request is refused with “Wait” only while the lease is taken.",
             display=_QueuingBehindHimself(),
+            dead_end=no_second_request,
         ),
         Guarantee(
             "Ann can never lock Bob out for good.",
@@ -317,6 +332,11 @@ class Leased(Scores):
         if name != "cache" or node_of(name, world).pages or not told(world, site.Miss):
             return super().entries(name, world)
         return lease_clock(world)
+
+    def gag(self, world: World) -> Gag:
+        if is_stampede(world):
+            return "stampede"
+        return "party" if node_of("r2", world).state == "served" and node_of("cache", world).pages else ""
 
     def explain(self, step: Happening) -> str:
         node: Any = step.before.nodes[step.name]

@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Mapping, Sequence
+from collections.abc import Hashable, Iterable, Mapping, Sequence
 from typing import Any, ClassVar
 
 from distlib.browser._board.display import Entry, Happening, Label, Stake
 from distlib.browser._board.displays.scores_nodes import site
 from distlib.browser._board.displays.story import Story
+from distlib.browser._board.tableaux.pieces import Piece
+from distlib.browser._board.tableaux.scores import Doing, Fan, Gag, Scoreboard, ground
 from distlib.node import World
 
 FANS = {"r1": "Ann", "r2": "Bob"}
@@ -58,6 +60,11 @@ def is_stampede(world: World) -> bool:
     return len(node_of("database", world).running) > 1
 
 
+def is_connected(name: str, world: World) -> bool:
+    """Return whether the database is running a fan's query."""
+    return any(query.reader == name for query in node_of("database", world).running)
+
+
 def scoreboard(score: str) -> list[Entry]:
     """Return the two teams' crests with their goals."""
     home, away = score.split("–")
@@ -71,6 +78,7 @@ class Scores(Story):
     scenery = "stadium"
     normal = "When nothing fails, Ann calls the reporter and posts the score on the scoreboard, where Bob finds it."
     top = ("r1", "r2")
+    acted_out = (*FANS, "cache", "database")
     names: ClassVar = {**FANS, "cache": "Scoreboard", "database": "Reporter"}
     symbols: ClassVar = {**dict.fromkeys((*FANS, "database"), "person"), "cache": "scoreboard"}
     timers: ClassVar = {
@@ -122,9 +130,45 @@ class Scores(Story):
             return Label(f"has the {self.permit}" if holder_of(world) == FANS[name] else "calling", "wait")
         return _STATES.get(node.state) or _WAITING[name]
 
-    def figure(self, name: str, world: World) -> str:
-        """Return the digits of a blank scoreboard."""
-        return "?–?" if name == "cache" and not node_of(name, world).pages else ""
+    def tableau(self, world: World) -> Iterable[Piece]:
+        """Return the fans, the scoreboard and the reporter."""
+        return ground(self.fan("r1", world), self.fan("r2", world), self.board(world), self.gag(world))
+
+    def fan(self, name: str, world: World) -> Fan:
+        """Return a fan's part in the tableau."""
+        doing = self.doing(name, world)
+        if holder_of(world) == FANS[name]:
+            return Fan(doing, "valid" if self.has_had_turn(name, world) else "")
+        return Fan(doing, "expired" if doing in ("dialling", "talking", "on hold") else "")
+
+    def has_had_turn(self, name: str, world: World) -> bool:
+        """Return whether the lock or a lease has reached a fan."""
+        return has_called(name, world)
+
+    def doing(self, name: str, world: World) -> Doing:
+        """Return what a fan is doing in the tableau."""
+        state = node_of(name, world).state
+        if state == "calling" or is_fetching(name, world):
+            return "talking" if is_connected(name, world) else "dialling"
+        gone: Doing = "eating" if self.permit == "lease" else "asleep"
+        doings: dict[str, Doing] = {"away": "away", "served": "cheering", "gone": gone}
+        return doings.get(state, "waiting")
+
+    def board(self, world: World) -> Scoreboard:
+        """Return the scoreboard's part in the tableau."""
+        if pages := node_of("cache", world).pages:
+            return Scoreboard(pages if isinstance(pages, str) else SCORE)
+        if not (holder := holder_of(world)):
+            return Scoreboard(notice="Time’s up!", gadget="alarm") if self.has_expired(world) else Scoreboard()
+        return Scoreboard("", holder, f"{holder}’s {self.permit}", "clock" if self.permit == "lease" else "padlock")
+
+    def has_expired(self, world: World) -> bool:
+        """Return whether a lease has expired, given that the cache is empty and has no holder."""
+        return bool(told(world, site.Miss))
+
+    def gag(self, world: World) -> Gag:
+        """Return the sight gag that shows how a run has ended, if it has."""
+        return ""
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
         """Return a picture of what a node is doing, as far as that node knows."""
@@ -146,14 +190,14 @@ class Scores(Story):
     def message(self, message: Any) -> Label:
         """Return the label of a message's envelope."""
         labels = {
-            site.Get: Label("Score, please", symbol="question"),
-            site.Hit: Label(f"It’s {SCORE}", "good"),
+            site.Get: Label("Score, please", symbol="scoreboard"),
+            site.Hit: Label(f"It’s {SCORE}", "good", symbol="scoreboard"),
             site.Miss: Label(f"The {self.permit}", symbol="ticket"),
             site.Wait: Label("Wait", "bad"),
-            site.Fetch: Label("Phone call", symbol="phone"),
+            site.Fetch: Label("Phone call", "wait", symbol="phone"),
             site.Cancel: Label("Hang up", symbol="ban"),
-            site.Row: Label("Answer", "good", SCORE),
-            site.Fill: Label(f"Post {SCORE}", "good"),
+            site.Row: Label("Answer", "wait", SCORE, "phone"),
+            site.Fill: Label(f"Post {SCORE}", "good", symbol="scoreboard"),
         }
         return next(label for kind, label in labels.items() if isinstance(message, kind))
 
