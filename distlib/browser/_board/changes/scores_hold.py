@@ -161,7 +161,8 @@ class _Holding(Scores):
         return "nonsense" if self.harm(world) else ""
 
     def dead_end(self, world: World) -> str:
-        return "The real score is up, so the scoreboard won’t accept another post." if self.board(world).score else ""
+        is_right = node_of("cache", world).pages == SCORE
+        return "The real score is up, so the scoreboard won’t accept another post." if is_right else ""
 
     def message(self, message: Any) -> Label:
         match message:

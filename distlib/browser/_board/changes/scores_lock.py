@@ -12,7 +12,7 @@ from distlib.browser._board.changes.scores_redial import REDIAL
 from distlib.browser._board.display import Entry, Happening, Label, Stake
 from distlib.browser._board.displays.scores_nodes import site
 from distlib.browser._board.displays.scores_story import CHAIR, FANS, SCORE, Scores, holder_of, node_of
-from distlib.browser._board.tableaux.scores import Fan, Gag, Scoreboard
+from distlib.browser._board.tableaux.scores import Doing, Fan, Gag, Scoreboard
 from distlib.node import CancelTimer, Node, Send, World
 from distlib.runtimes.trace import Kind
 
@@ -117,6 +117,10 @@ class _Checking(Scores):
 
     def has_had_turn(self, name: str, world: World) -> bool:
         return node_of(name, world).state in {"calling", "served"}
+
+    def doing(self, name: str, world: World) -> Doing:
+        doing = super().doing(name, world)
+        return "cheering" if doing == "waiting" and node_of("cache", world).pages else doing
 
     def fan(self, name: str, world: World) -> Fan:
         fan, cache = super().fan(name, world), node_of("cache", world)

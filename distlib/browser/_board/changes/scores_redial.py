@@ -119,6 +119,7 @@ class Ringing(Scores):
     """Shows who is ringing whom, and who is being kept waiting."""
 
     goal = "Keep the scoreboard blank forever."
+    permit = "turn"
     timers: ClassVar = {"check": "Check on Ann", "redial": "Redial"}
 
     def action(self, name: str, timer: Hashable, world: World) -> str:

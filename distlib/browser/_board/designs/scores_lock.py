@@ -232,12 +232,9 @@ _ENDINGS: dict[str, dict[str, Any]] = {
         "last_word": "Thank you for telling me the number. I can count to three.",
     },
     "retry": {
-        "so_far": _DIALLED,
+        "so_far": "The engineer has tried your first trick, and sent Ann home. A check got her answering machine.",
         "script": (
-            Move("timer r1 patience", "The engineer tries your first trick, and sends Ann home."),
-            Move(_LOSE, "Her call goes missing too."),
-            Move(_CHECK, "The scoreboard checks on Ann."),
-            Move(_PING, "Her answering machine picks up."),
+            *map(Move, ("timer r1 patience", _LOSE, _CHECK, _PING)),
             Move("deliver r1>cache _NobodyHome", "The turn passes to Bob."),
             Move("deliver cache>r2 Miss", "Bob dials the reporter."),
             Move("lose r2>database", "Your second trick: the engineer loses the call."),

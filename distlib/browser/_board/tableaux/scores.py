@@ -67,7 +67,7 @@ _CUP, _PIZZA, _RECEIVER = picture("hot-beverage"), picture("pizza"), picture("te
 _PHONE, _VIOLIN, _NOTES = picture("telephone"), picture("violin"), picture("musical-notes")
 _WEB, _ZZZ, _BISON, _DUST = picture("spider-web"), picture("zzz"), picture("bison"), picture("dashing-away")
 _MEGAPHONE, _BALL, _TROPHY = picture("megaphone"), picture("soccer-ball"), picture("trophy")
-_MICROPHONE, _NEST, _POPPER = picture("microphone"), picture("nest-with-eggs"), picture("party-popper")
+_MICROPHONE, _NEST = picture("microphone"), picture("nest-with-eggs")
 _GADGETS = {
     "padlock": picture("locked"),
     "question": picture("red-question-mark"),
@@ -87,13 +87,14 @@ _ACTS: dict[Doing, tuple[Pose, Mood, Picture | None, str]] = {
     "ringing the board": ("phone", "smug", _RECEIVER, ""),
     "cheering": ("cheer", "happy", None, ""),
     "fooled": ("cheer", "silly", None, "Go, Hold!"),
-    "yawning": ("sit", "calm", _CUP, "1–1. Yawn."),
+    "yawning": ("sit", "calm", _CUP, "Yawn."),
     "eating": ("carry", "smug", _PIZZA, ""),
 }
 """A fan's pose, mood, prop and usual remark."""
 _TICKET = "M-26 0v-10a5 5 0 0 0 0-10v-10h52v10a5 5 0 0 0 0 10v10z"
 _STAR = "M0-26l3 7.5l8 .5l-6 5l2 8l-7-4.5l-7 4.5l2-8l-6-5l8-.5z"
-_BEARD = "M-19-66q19 14 38 0q5 30-7 50q-6 22-44 22q-24 0-30-10q34 6 42-14q-5-22 1-48z"
+_BEARD = "M-19-62q19 14 38 0q0 20-12 34q-4 30-30 33q-22 2-26-12q30 8 38-20q-9-14-8-35z"
+_WHISKERS = "M-8-48q0 10 4 16M8-48q0 8-5 16M-2-24q-4 20-20 24"
 _KNOT = "M0 0c30-50 60 10 20 6s-10-56 22-34s-30 50-30 12s50-20 34 8s-44-30-14-34s20 44 44 36"
 _LAMPS = "".join(disc(x, -161, 2.5) for x in range(-75, 76, 15))
 
@@ -104,7 +105,7 @@ def ground(ann: Fan, bob: Fan, board: Scoreboard, gag: Gag = "") -> Iterator[Pie
     if board.holder:
         beam = "M-14-175h28l36 175q-50 18-100 0z"
         yield Shape(beam, "gold", _PLACES[board.holder], key="beam", is_faint=True)
-        yield Shape(disc(0, 0, 50, 10), "gold", _PLACES[board.holder], key="spot")
+        yield Shape(disc(0, 0, 50, 10), "gold", _PLACES[board.holder], key="spot", is_faint=True)
     yield from _scoreboard(board, gag)
     yield from _reporter(fans, gag)
     for name, fan in fans.items():
@@ -114,8 +115,8 @@ def ground(ann: Fan, bob: Fan, board: Scoreboard, gag: Gag = "") -> Iterator[Pie
         yield from _two_bobs()
         return
     for name, fan in fans.items():
-        yield from _fan(name, fan, gag)
-    if not board.score and all(fan.ticket != "valid" for fan in fans.values()):
+        yield from _rider(name) if gag == "stampede" else _fan(name, fan, gag)
+    if not (board.score or gag) and all(fan.ticket != "valid" for fan in fans.values()):
         yield from _spare_ticket(board.holder)
     if gag == "party":
         yield from _confetti()
@@ -147,7 +148,7 @@ def _scoreboard(board: Scoreboard, gag: Gag) -> Iterator[Piece]:
         yield Prop(_NEST, _BOARD - 62, -158, 36)
     if gag == "stale":
         yield Prop(_BALL, _BOARD - 74, -132, 44, motion="bounce")
-        yield Shape("M0 0l14 10l-5 12l12 10M14 10l16-5l9 7", "white", _BOARD - 60, -146, width=2)
+        yield Shape("M0 0l8 10l-7 14l4 14M8 10l16-10l14 2", "white", _BOARD - 60, -146, width=2)
     if gag == "party":
         yield Prop(_TROPHY, _BOARD, 2, 60, motion="bounce")
 
@@ -177,8 +178,7 @@ def _reporter(fans: dict[str, Fan], gag: Gag) -> Iterator[Piece]:
     elif "talking" not in doings:
         pose, mood, held = ("cheer", "happy", _MICROPHONE) if gag == "party" else ("phone", "calm", _MICROPHONE)
     is_playing = held == _VIOLIN
-    turn = 10 if gag == "stampede" else 0
-    yield Person("Reporter", _DESK, -8, pose, mood, None if is_playing else held, 0.92, is_flipped=True, turn=turn)
+    yield Person("Reporter", _DESK, -8, pose, mood, None if is_playing else held, 0.92, is_flipped=True)
     yield Shape(box(0, 4, 72, 38) + box(0, -30, 82, 8, 3), "wood", _DESK)
     yield Prop(_PHONE, _DESK, 2, 34, key="desk phone", motion="shake" if "talking" in doings else "")
     if is_playing:
@@ -205,7 +205,7 @@ def _phone_line(name: str, fan: Fan, *, is_cut: bool) -> Iterator[Piece]:
 
 
 def _fan(name: str, fan: Fan, gag: Gag) -> Iterator[Piece]:
-    x, y, is_right = _PLACES[name], 0, name == "Bob"
+    x, is_right = _PLACES[name], name == "Bob"
     if fan.doing == "asleep":
         yield from _bed(name)
         yield from _ticket(name, fan, x + 22, -22)
@@ -214,27 +214,31 @@ def _fan(name: str, fan: Fan, gag: Gag) -> Iterator[Piece]:
     is_old = gag in ("ages", "cut off", "deadlock") and fan.doing in ("waiting", "refused")
     if is_old:
         pose, mood, says = "sit", "sheepish", "Any day now…"
-    if gag == "stampede":
-        y, mood, is_right = -52, "silly", False
-        yield Prop(_DUST, x - 46, 6, 40, is_flipped=True)
     if pose == "sit":
         yield Shape("M-24-72l4 48h40M-20-24l-4 24M16-24l4 24", "wood", x, width=6, is_flipped=is_right)
     is_turned_away = fan.doing in ("away", "eating")
     is_jumping = fan.doing in ("cheering", "fooled")
     yield Person(
-        name, x, y, pose, mood, held, is_flipped=is_right != is_turned_away, motion="bounce" if is_jumping else ""
+        name, x, 0, pose, mood, held, is_flipped=is_right != is_turned_away, motion="bounce" if is_jumping else ""
     )
-    if gag == "stampede":
-        yield Prop(_BISON, x + 4, 10, 100, is_flipped=True, motion="bounce")
     if is_old and name == "Bob":
-        yield Shape(_BEARD, "white", x, motion="sway")
+        yield Shape(_BEARD, "white", x)
+        yield Shape(_WHISKERS, "stone", x, width=2)
     if gag == "cut off" and not is_old:
         yield Prop(_WEB, x - 26, 4, 54, key=f"{name}’s web")
     if gag == "deadlock" and fan.doing == "ringing the board":
         yield Shape(_KNOT, "red", x + 46, -10, width=4, motion="shake")
-    yield from _ticket(name, fan, x, -14 - 10 * bool(y))
-    if (says := fan.says or says) and not y:
-        yield Sign(says, x + (12 if is_right else 2), -116, "speech", 17, key=f"{name} says")
+    yield from _ticket(name, fan, x, -14)
+    if says := fan.says or says:
+        yield Sign(says, x + (12 if is_right else -2), -116, "speech", 17, key=f"{name} says")
+
+
+def _rider(name: str) -> Iterator[Piece]:
+    """Yield a fan who is charging at the reporter on a bison."""
+    x = _PLACES[name]
+    yield Prop(_DUST, x - 44, 8, 36)
+    yield Person(name, x - 6, -50, "phone", "silly", _RECEIVER, motion="bounce")
+    yield Prop(_BISON, x + 4, 12, 108, is_flipped=True, motion="bounce")
 
 
 def _bed(name: str) -> Iterator[Piece]:
@@ -272,9 +276,9 @@ def _spare_ticket(holder: str) -> Iterator[Piece]:
 
 def _two_bobs() -> Iterator[Piece]:
     """Yield Bob in a queue behind the Bob who has the lease."""
-    yield Person("Bob", 62, 0, "stand", "smug", is_flipped=True, is_faint=True, key="the other Bob")
-    yield from _ticket("Bob", Fan("waiting", "valid"), 62, -22)
-    yield Person("Bob", 128, 0, "point", "suspicious", is_flipped=True, motion="shake")
+    yield Person("Bob", 66, 0, "stand", "smug", is_flipped=True, key="the other Bob")
+    yield from _ticket("Bob", Fan("waiting", "valid"), 66, -18)
+    yield Person("Bob", 132, 0, "shrug", "suspicious", is_flipped=True, motion="shake")
     yield Shape("M30 8v-30M156 8v-30", "gold", width=6)
     yield Shape("M30-20q63 34 126 0", "red", width=5)
     yield Sign("Hurry up, Bob!", 132, -116, "speech", 17)
@@ -285,4 +289,3 @@ def _confetti() -> Iterator[Piece]:
     for number, colour in enumerate(colours):
         places = (x for x in range(-230 + 13 * number, 235, 39) if abs(x - _BOARD) > 94)
         yield Shape("".join(box(x, -122 - x * 37 % 47, 7, 10, 1) for x in places), colour, motion="bounce")
-    yield Prop(_POPPER, _BOARD - 82, 6, 44, motion="shake")
