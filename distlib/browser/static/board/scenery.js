@@ -216,8 +216,8 @@
       motley(times(5, (row) => across(17, (x, i) => disc(x + (row % 2) * 8, -56 - row * (17 + (x * x) / 34000) + 3 * noise(i + row), 4.5))).flat()),
       mirrored(() => [fill("beam", "M180-250L-110-40H200l30-210z"), line("near", 5, "M205-156v-84"), fill("near", box(176, -234, 58, 36)), fill("sun", grid(3, 2, (c, r) => disc(188 + c * 17, -244 - r * 16, 6)))]),
       fill("near", below(-42)), fill("ground", below(-26)), fill("green", times(5, (i) => box(-520, i * i * 12 + i * 30, 1040, 12 + i * 9))),
-      line("pale", 1, times(13, (i) => `M${i * 13 - 78}-82v68`), times(5, (i) => `M-88 ${i * 13 - 72}h176`)), line("pale", 5, "M-90-12v-72h180v72"),
-      line("pale", 2.5, "M-520-12H520M-190-12l-50 74h480l-50-74M-70 62q70 40 140 0"), fill("pale", disc(130, 18, 13)), fill("deep", disc(130, 18, 4), times(5, (i) => disc(130 + spoke(i / 5, 10)[0], 18 + spoke(i / 5, 10)[1], 2.6))),
+      standIn(line("pale", 1, times(13, (i) => `M${i * 13 - 78}-82v68`), times(5, (i) => `M-88 ${i * 13 - 72}h176`)), line("pale", 5, "M-90-12v-72h180v72")),
+      line("pale", 2.5, "M-520-12H520M-190-12l-50 74h480l-50-74M-70 62q70 40 140 0"), standIn(fill("pale", disc(130, 18, 13)), fill("deep", disc(130, 18, 4), times(5, (i) => disc(130 + spoke(i / 5, 10)[0], 18 + spoke(i / 5, 10)[1], 2.6)))),
     ],
     office: () => [
       room(), [-350, 0, 350].map((x) => casement(x, -84, 150, 180,
