@@ -100,7 +100,7 @@ TAKEAWAYS = {
         "Fencing tokens",
         "A key that expires is a lease, and its number is a fencing token. The booth is a lock service, and the tally "
         "is storage. If a write depends on a read, storage must reject older tokens from that read on. A retry may "
-        "have a new token, so each job also needs its own ID.",
+        "have a new token, so each request also needs its own ID, like a rider’s ticket.",
     ),
     "a promise in memory": Takeaway(
         "Paxos",

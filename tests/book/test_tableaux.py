@@ -1,0 +1,83 @@
+"""A puzzle's characters act out each scene where the player can see them, and a dead end gives its reason."""
+
+import pytest
+from playwright.sync_api import expect
+
+from distlib.browser._board.changes.puzzles import CHANGES
+from tests.book.playing import board_of, press, win_by_keyboard
+
+pytestmark = pytest.mark.browser
+
+PHONE = {"width": 390, "height": 844}
+LOLA_IS_ASKED, HUGO_IS_ASKED = "deliver coordinator>p1 Prepare", "deliver coordinator>p2 Prepare"
+COVERED_FACES = """(board) => {
+  const boxes = (selector) => [...board.querySelectorAll(selector)].map((part) => part.getBoundingClientRect());
+  const covers = boxes(".db-envelope, .db-card, .db-verdict, .db-reaction");
+  const isInside = ({ x, y }, box) => box.left < x && x < box.right && box.top < y && y < box.bottom;
+  return boxes(".db-puppet .db-eyes").filter((eyes) => covers.some((cover) => isInside(eyes, cover))).length;
+}"""
+
+
+def open_on_a_phone(page, name="one yes"):
+    page.set_viewport_size(PHONE)
+    page.goto("/book/puzzles.html")
+    board = board_of(page, name)
+    board.locator("[data-do=enter]").click()
+    board.locator("[aria-busy=false], .db-layout:not([aria-busy])").wait_for()
+    return board
+
+
+def test_lola_climbs_the_ladder_and_comes_down_again_on_undo(page):
+    board = open_on_a_phone(page)
+    lola = board.locator(".db-piece[data-key=Lola]")
+    on_the_ground = lola.get_attribute("style")
+    press(board, LOLA_IS_ASKED)
+    expect(lola).to_have_css("--db-y", "-71")
+    press(board, "undo")
+    expect(lola).to_have_attribute("style", on_the_ground)
+
+
+def test_the_camera_keeps_the_acrobats_clear_of_a_pile_of_envelopes_and_of_the_verdict(page):
+    board = open_on_a_phone(page)
+    press(board, LOLA_IS_ASKED, "deliver p1>coordinator Vote", "timer p1")
+    expect(board.locator(".db-envelope")).to_have_count(4)
+    expect(board.locator(".db-puppet")).to_have_count(2)
+    assert board.evaluate(COVERED_FACES) == 0
+    win_by_keyboard(board)
+    expect(board.locator(".db-sign", has_text="SPLAT!")).to_be_visible()
+    assert board.evaluate(COVERED_FACES) == 0
+
+
+def test_every_puzzle_opens_on_a_phone_with_its_characters_in_sight(page):
+    page.set_viewport_size(PHONE)
+    page.goto("/book/puzzles.html")
+    for name in CHANGES:
+        board = board_of(page, name)
+        board.locator("[data-do=enter]").click()
+        board.locator("[aria-busy=false] .db-puppet").first.wait_for()
+        assert board.evaluate(COVERED_FACES) == 0, name
+        board.locator("[data-do=close]").click()
+
+
+def test_a_screen_reader_still_hears_what_an_acrobat_is_doing(page):
+    board = open_on_a_phone(page)
+    press(board, LOLA_IS_ASKED)
+    expect(board.locator("[data-do^='timer p1']")).to_be_visible()
+    assert "Up the ladder" in board.get_by_role("group", name="Lola", exact=True).aria_snapshot()
+
+
+def test_without_the_pictures_the_cards_tell_the_story(page):
+    page.route("**/pictures.css*", lambda route: route.fulfill(body="", content_type="text/css"))
+    board = open_on_a_phone(page)
+    press(board, LOLA_IS_ASKED)
+    expect(board.locator(".db-entry", has_text="Up the ladder")).to_be_visible()
+    assert board.locator(".db-piece").count() == 0
+
+
+def test_a_dead_end_gives_its_reason_immediately_and_rewinds_to_the_last_chance(page):
+    board = open_on_a_phone(page)
+    press(board, LOLA_IS_ASKED, HUGO_IS_ASKED)
+    expect(board.locator(".db-note")).to_contain_text("Dead end. Both acrobats have promised")
+    press(board, "rewind")
+    expect(board.locator(f"[data-do^='{HUGO_IS_ASKED}']")).to_be_visible()
+    expect(board.locator("[data-do^='deliver p1>coordinator Vote']")).to_be_visible()
