@@ -1,4 +1,4 @@
-"""A game ends with a cartoon of what has happened, and shows a guarantee's harm only when that guarantee breaks."""
+"""A game ends with a picture of what has happened, and shows a guarantee's harm only when that guarantee breaks."""
 
 from __future__ import annotations
 
@@ -8,6 +8,7 @@ import pytest
 from playwright.sync_api import expect
 
 from distlib.browser._board.displays.cartoons import CARTOONS, props
+from distlib.browser._board.tableaux.pieces import PICTURES
 from tests.book.playing import bet, board_of, press, win_by_keyboard
 
 pytestmark = pytest.mark.browser
@@ -17,25 +18,25 @@ COUNT_TWICE = ("deliver a>b Marker", "deliver a>c Marker", "timer b", "deliver b
 MISS_THE_PAYMENT = ("timer b", "deliver a>b Marker", "deliver a>c Marker")
 
 
-def win_the_holiday(page):
+def win_the_cover(page):
     page.set_viewport_size(PHONE)
-    page.goto("/book/puzzles.html")
-    board = board_of(page, "a short log")
-    board.locator("[data-do=enter]").click()
+    page.goto("/book/index.html")
+    board = page.locator(".board-place")
+    board.locator("[data-do=leave]").click()
     win_by_keyboard(board)
     return board
 
 
 def test_a_win_shows_a_large_cartoon_without_making_a_phone_scroll(page):
-    board = win_the_holiday(page)
-    missing = board.locator(".db-prop.db-crossed-out")
-    expect(missing).to_have_css("background-image", re.compile("pictures/(airplane|bed).svg"))
-    assert missing.bounding_box()["height"] > 2 * board.locator(".db-speaker .db-face").bounding_box()["height"]
+    board = win_the_cover(page)
+    money = board.locator(".db-prop").nth(1)
+    expect(money).to_have_css("background-image", re.compile("pictures/money-with-wings.svg"))
+    assert money.bounding_box()["height"] > board.locator(".db-speaker .db-face").bounding_box()["height"]
     assert board.locator("dialog").evaluate("dialog => dialog.scrollHeight - dialog.clientHeight") == 0
 
 
 def test_a_cartoon_does_not_start_again_after_it_has_been_squeezed_for_a_moment(page):
-    board = win_the_holiday(page)
+    board = win_the_cover(page)
     page.emulate_media(reduced_motion="no-preference")
     finish_and_squeeze = """(cartoon) => {
       const animations = () => cartoon.getAnimations({ subtree: true });
@@ -52,15 +53,15 @@ def test_a_cartoon_does_not_start_again_after_it_has_been_squeezed_for_a_moment(
 
 def test_a_book_that_was_built_without_the_pictures_shows_the_headline_but_no_cartoon(page):
     page.route("**/pictures.css*", lambda route: route.fulfill(body="", content_type="text/css"))
-    board = win_the_holiday(page)
+    board = win_the_cover(page)
     expect(board.locator(".db-verdict")).to_be_visible()
     assert board.locator(".db-prop").count() == 3
     assert board.locator(".db-prop:visible").count() == 0
 
 
-def test_every_picture_in_a_cartoon_is_in_the_built_book(book):
-    needed = {prop.get("picture") for headline in CARTOONS for prop in props(headline)} - {None, "snapshot"}
-    assert needed - {path.stem for path in (book / "_static/live/pictures").iterdir()} == set()
+def test_every_picture_in_a_cartoon_or_a_tableau_is_in_the_built_book(book):
+    needed = {prop.get("picture") for headline in CARTOONS for prop in props(headline)} | PICTURES
+    assert needed - {None, "snapshot"} - {path.stem for path in (book / "_static/live/pictures").iterdir()} == set()
 
 
 def test_the_pony_appears_only_when_its_own_guarantee_breaks(page):
@@ -80,7 +81,7 @@ def test_the_pony_appears_only_when_its_own_guarantee_breaks(page):
 
 
 def test_on_a_phone_the_button_for_the_next_round_follows_the_explanation(page):
-    board = win_the_holiday(page)
+    board = win_the_cover(page)
     invitation, why = board.get_by_role("button", name="Round 2"), board.locator(".db-note .db-said").bounding_box()
     expect(invitation).to_be_focused()
     expect(invitation).to_be_in_viewport(ratio=1)

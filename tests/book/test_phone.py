@@ -261,14 +261,14 @@ def test_envelopes_spread_into_a_neighbours_empty_lane_rather_than_make_the_scre
 
 
 @pytest.mark.parametrize("edition", ["", "/zh"])
-def test_a_card_shows_a_colour_picture_in_place_of_its_line_icon(phone, edition):
+def test_a_tableau_finds_its_colour_pictures_in_either_edition(phone, edition):
     phone.goto(f"{edition}/book/puzzles.html")
     board = phone.locator("[data-boards=a-shop-and-its-warehouse]")
     board.scroll_into_view_if_needed()
     board.locator("[data-do=enter]").click()
-    parcel = board.locator(".db-entry > [data-icon=parcel]").first
-    expect(parcel).to_have_css("background-image", re.compile("^url"))
-    expect(parcel).to_have_css("stroke", "none")
+    bicycle = board.locator(".db-tableau [data-picture=bicycle]").first
+    expect(bicycle).to_have_css("background-image", re.compile("^url"))
+    assert phone.request.get(bicycle.evaluate("prop => getComputedStyle(prop).backgroundImage.slice(5, -2)")).ok
 
 
 def test_a_tray_that_has_room_in_its_own_lane_stays_clear_of_a_neighbour_who_has_had_no_mail(phone):

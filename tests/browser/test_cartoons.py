@@ -1,12 +1,13 @@
-"""Every ending has a cartoon."""
+"""Every ending on the cover has a cartoon."""
 
+from distlib.browser._board import cover, games
 from distlib.browser._board.displays.cartoons import CARTOONS, props
-from distlib.browser._board.displays.reactions import REACTIONS
+from distlib.browser._board.displays.reactions import headlines
 
 
-def test_every_headline_has_a_cartoon_of_three_props_unless_the_scenery_shows_the_splash():
-    splashes = {"A duet for one", *(headline for headline in REACTIONS if headline.endswith("in custard"))}
-    assert CARTOONS.keys() == REACTIONS.keys() - splashes
+def test_every_headline_on_the_cover_has_a_cartoon_of_three_props():
+    levels = [each for name in cover.DISPLAYS for level in games.levels(name) for each in level.get("designs", [level])]
+    assert CARTOONS.keys() == {headline for level in levels for headline in headlines(level)}
     assert {len(props(headline)) for headline in CARTOONS} == {3}
 
 

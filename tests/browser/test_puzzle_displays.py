@@ -156,8 +156,8 @@ ANN_QUERIES = ("timer r1 come", "deliver r1>cache", "deliver cache>r1 Miss")
 @pytest.mark.parametrize(
     ("progress", "fatal"),
     [
-        (("timer r1 patience",), "Who’s winning?"),
-        (("deliver r1>database", "timer r1 patience", "deliver r1>database Cancel"), "Who’s winning?"),
+        (("timer r1 patience",), "Phone call"),
+        (("deliver r1>database", "timer r1 patience", "deliver r1>database Cancel"), "Phone call"),
         (("deliver r1>database", "timer database", "timer r1 patience"), "Answer"),
     ],
 )

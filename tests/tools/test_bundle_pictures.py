@@ -1,14 +1,6 @@
-"""The puzzles' cards show colour pictures if npm can download them, and line icons otherwise."""
+"""The book can be built even if npm can't download the puzzles' pictures."""
 
-import re
-
-from tests.repository import ROOT
 from tools import bundle_pictures
-
-
-def test_every_picture_replaces_an_icon_that_the_board_can_draw():
-    script = (ROOT / "distlib/browser/static/board/dom.js").read_text(encoding="utf-8")
-    assert set(bundle_pictures.EMOJI) <= set(re.findall(r'^    (\w+): "M', script, re.MULTILINE))
 
 
 def test_without_npm_the_style_sheet_is_empty_and_the_build_says_why(tmp_path, monkeypatch, capsys):

@@ -140,7 +140,7 @@ def _ticks(voters: Collection[str]) -> str:
 
 def _box(name: str, *, is_ticked: bool) -> Entry:
     """Return an acrobat's box on the ringmaster's list."""
-    return Entry(ACROBATS[name], shade=2, is_firm=is_ticked, symbol="check" if is_ticked else "question")
+    return Entry(f"{ACROBATS[name]} {'✓' if is_ticked else '?'}", shade=2, is_firm=is_ticked)
 
 
 def _acrobats_agree(world: World) -> bool:

@@ -48,7 +48,7 @@ class Circus(Story):
     scenery = "circus"
     top: Sequence[str] = (RINGMASTER,)
     offstage: Sequence[str] = ("customer",)
-    acted_out: Sequence[str] = (*ACROBATS,)
+    acted_out: Sequence[str] = (RINGMASTER, *ACROBATS)
     without_plug: Sequence[str] = (RINGMASTER, *ACROBATS)
     names: ClassVar = {**ACROBATS, RINGMASTER: "Ringmaster", "customer": "The crowd"}
     symbols: ClassVar = dict.fromkeys(names, "person")
