@@ -114,7 +114,8 @@ class Guarantee(NamedTuple):
     this guarantee rests on, which the board highlights in place of the story's key sentence. `on_loss` takes the place
     of the display's attribute of that name. If the guarantee is about a simpler protocol than the one being played, its
     own `display` draws the cards, the stake and the tableau when the guarantee breaks. `dead_end` takes the place of
-    the display's method of that name.
+    the display's method of that name. The second false guarantee needs a `flaw`, which says in one sentence why it
+    is false, for the player who bets on the true one instead.
     """
 
     text: str
@@ -127,6 +128,7 @@ class Guarantee(NamedTuple):
     on_loss: str = ""
     display: Display | None = None
     dead_end: Callable[[World], str] | None = None
+    flaw: str = ""
 
 
 def plain(value: object) -> str:

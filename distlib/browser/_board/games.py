@@ -64,7 +64,7 @@ def _guarantees(display: Display, scenes: Sequence[Json]) -> list[Json]:
     guarantees = [
         {key: getattr(guarantee, key) for key in ("text", "hint", "why", "rule")}
         | {"harm": guarantee.headline, "lastWord": guarantee.last_word, "onLoss": guarantee.on_loss}
-        | {"number": number, "holds": number not in broken}
+        | {"finding": guarantee.flaw, "number": number, "holds": number not in broken}
         for number, guarantee in enumerate(display.guarantees)
     ]
     return sorted(guarantees, key=itemgetter("holds"))

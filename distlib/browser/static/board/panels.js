@@ -185,7 +185,7 @@
       el(".said", {}, el("b", {}, truth.text)),
       el(".said", {}, game.level.why),
       dsBoard.isStill() && el(".facts", {}, text("checked", { count: game.proof.states.toLocaleString("en") })), // otherwise the search has shown it
-      leftover && el(".opening", {}, el(".facts.leftover", {}, text("leftover"), " ", el("s", {}, leftover.text)), challenge),
+      leftover && el(".opening", {}, el(".facts.leftover", {}, text("leftover"), " ", el("s", {}, leftover.text), " ", leftover.finding), challenge),
     ];
   };
 
