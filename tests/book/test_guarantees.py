@@ -51,10 +51,10 @@ def test_after_a_right_bet_the_player_can_break_the_other_guarantee_and_go_strai
     bet(board, rightly=True)
     false = board.evaluate("place => book.levels[place.dataset.shown].guarantees[1].text")
     expect(board.locator(".db-leftover")).to_have_text(f"The other one is false: {false}")
-    board.get_by_role("button", name="Disprove it").click()
+    board.get_by_role("button", name="Break the false one").click()
     deliver_after_failing(board)
     expect(board.locator(".db-verdict")).to_have_text("“Failed”, but delivered")
-    expect(board.locator(".db-invitation")).to_have_text("Round 2: break the next release")
+    expect(board.locator(".db-invitation")).to_have_text("Round 2: break the next version")
 
 
 def test_after_a_wrong_bet_the_player_is_asked_to_break_that_guarantee_and_may_skip_it(page):

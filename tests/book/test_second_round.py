@@ -53,7 +53,7 @@ def test_the_second_round_stays_hidden_until_the_player_knows_whether_the_protoc
     break_the_false_guarantees(board)
     assert "Round 2" not in board.text_content()
     press(board, "declare")
-    expect(board.locator("[data-do='round 2']")).to_have_text("Round 2: break the next release")
+    expect(board.locator("[data-do='round 2']")).to_have_text("Round 2: break the next version")
 
 
 def replay_two_votes(board):

@@ -13,6 +13,7 @@ from distlib.browser._board.display import Entry, Happening, Label
 from distlib.browser._board.displays.banks import TRANSFER, state_of, tpc
 from distlib.browser._board.displays.circus import ACROBATS, LOLA, RINGMASTER, Circus, acrobats_who_are
 from distlib.browser._board.displays.payments import has_sent_yes
+from distlib.browser._board.tableaux.circus import Cause
 from distlib.node import Map, Save, Send, SetTimer, World
 from distlib.puzzles import tpc as chapter
 from distlib.runtimes.trace import Kind
@@ -68,6 +69,7 @@ class _CountingCoordinator(tpc.Coordinator):  # type: ignore[misc]
 
 class _Counting(Circus):
     goal = "It’s Hugo’s turn for the custard."
+    cause: Cause = "an echo"
     can_hurry = False
 
     def tally(self, ringmaster: Any) -> str:
@@ -160,6 +162,7 @@ class _SecondThoughts(RollCall):
     """Shows a ringmaster who keeps his list open after he has called off the act."""
 
     goal = "Land either acrobat in the custard."
+    cause: Cause = "two orders"
     can_hurry = False
 
     def victim(self, world: World) -> str:

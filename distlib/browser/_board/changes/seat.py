@@ -200,7 +200,11 @@ class _AskingSeat(_CheckingSeat):
 
     def warning(self, world: World) -> str:
         office: Any = world.nodes["a1"]
-        return "The box office is closed until Bob replies." if office and office.is_closed else super().warning(world)
+        return (
+            "The box office is closed until Bob’s reply arrives."
+            if office and office.is_closed
+            else super().warning(world)
+        )
 
     def explain(self, step: Happening) -> str:
         office: Any = step.after.nodes["a1"]
@@ -250,6 +254,9 @@ class _SignedSeat(SavingSeat):
     def harm(self, world: World) -> str:
         return super().harm(world) and "Signed, sealed, refused"
 
+    def stake(self, world: World) -> Stake:
+        return Stake("Bob’s own signature let Ann in.", "bad") if self.harm(world) else super().stake(world)
+
     def bob(self, world: World) -> BobIs:
         return "stamped" if self.harm(world) else super().bob(world)
 
@@ -294,8 +301,8 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             boast="Slip in the post? The disk knows. Slip delivered? Bob knows. No gaps!",
             last_word="Nobody lied this time either. I’m starting to dislike honest people.",
             star=0,
-            rule="The promise stays on disk until Bob signs for his slip. The office checks its disk when it reopens.",
-            so_far="A crash has wiped the office’s memory again. It has asked Bob, and he has replied.",
+            rule="The promise stays on disk until Bob signs for his slip. The disk overrules Bob’s reply.",
+            so_far="A crash has wiped the office’s memory again. It has asked Bob, whose reply is on its way.",
             hint="Bob’s answer is true when he sends it. Must it still be true when it arrives?",
             why=(
                 "Bob’s signature overtook his “I have no slip”. The box office erased the promise from its disk, and "

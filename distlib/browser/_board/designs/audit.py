@@ -133,7 +133,7 @@ class _SlowThrow(Thrown):
         if not isinstance(node, Auditor):
             return []
         form = _latest_form(world)
-        return tally_sheet(form.tally() if form else {}, shade, " at noon")
+        return tally_sheet(form.tally() if form else {}, shade)
 
     def tableau(self, world: World) -> Iterable[Piece]:
         (tower,), (palace,), form = world.of(_Tower), world.of(_Palace), _latest_form(world)
@@ -259,7 +259,9 @@ BLUEPRINTS = {
                 (
                     Option("nothing", "Answer immediately", "Noon has passed, so just read the logbook.", "bolt"),
                     Option("timeout", "Wait up to five minutes", "Plenty for a throw. The audit can’t stall.", "timer"),
-                    Option("crown", "Wait until the crown lands", "A throw before noon holds up the audit.", "pause"),
+                    Option(
+                        "crown", "Wait until the crown lands", "The form tells him that it has been thrown.", "pause"
+                    ),
                 ),
                 (
                     Panel("@x memo", "At noon, the Tower says “Not here. I threw it.”"),

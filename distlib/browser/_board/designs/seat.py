@@ -153,9 +153,9 @@ _SAVES = (
     Option("before", "Save, then send the slip", "Bob waits until the promise is on disk.", "disk"),
 )
 _ERASURES = (
-    Option("denied", "Erase it if Bob has no slip", "Take his word for it, and let Ann book.", "person"),
-    Option("sold", "Erase it once Bob has booked", "If he says he has no slip, he gets another.", "ticket"),
-    Option("signed", "Erase it when Bob signs", "From then on, he can remind the box office.", "page"),
+    Option("denied", "Erase if Bob has no slip", "Take his word for it, and let Ann book.", "person"),
+    Option("sold", "Erase once Bob has booked", "If he says he has no slip, he gets another.", "ticket"),
+    Option("signed", "Erase when Bob signs", "From then on, he can remind the box office.", "page"),
 )
 _PROMISE = (
     Panel("bob/happy chair", "Bob asks: “Hold the last seat for me?”"),
@@ -174,7 +174,7 @@ BLUEPRINTS = {
         premise="The box office can crash at any moment. It then asks Bob if he has a slip, and checks its disk.",
         decisions=(
             Decision("save", "When is the promise saved?", _SAVES, _PROMISE),
-            Decision("erase", "When is it erased from the disk?", _ERASURES, _DOUBT),
+            Decision("erase", "When is the promise erased?", _ERASURES, _DOUBT),
         ),
         draft=_draft,
         is_done=lambda world: bool(chosen_values(world)),

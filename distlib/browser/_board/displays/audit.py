@@ -59,10 +59,10 @@ def in_words(crowns: int) -> str:
     return "“It’s here”" if crowns else "“Not here”"
 
 
-def tally_sheet(tally: Mapping[str, int], shade: int, when: str = "") -> list[Entry]:
-    """Return a picture of each guard's answer, or a question mark if there is none yet. `when` follows its place."""
+def tally_sheet(tally: Mapping[str, int], shade: int) -> list[Entry]:
+    """Return a picture of each guard's answer, or a question mark if there is none yet."""
     symbols = {guard: "crown" if crowns else "cross" for guard, crowns in tally.items()}
-    captions = {guard: f"{place}{when}: {tally.get(guard, '?')}" for guard, place in PLACES.items()}
+    captions = {guard: f"{place}: {tally.get(guard, '?')}" for guard, place in PLACES.items()}
     return [
         Entry(caption, shade=shade, is_firm=guard in tally, symbol=symbols.get(guard, "question"))
         for guard, caption in captions.items()

@@ -9,7 +9,7 @@ from distlib.browser._board.display import Display, Entry, Experiment, Happening
 from distlib.browser._board.displays.banks import TRANSFER, state_of, tpc
 from distlib.browser._board.displays.payments import REQUEST, change_in, has_sent_yes
 from distlib.browser._board.displays.story import Story
-from distlib.browser._board.tableaux.circus import Doing, trapeze_act
+from distlib.browser._board.tableaux.circus import Cause, Doing, trapeze_act
 from distlib.browser._board.tableaux.pieces import Piece
 from distlib.node import World
 from distlib.runtimes.trace import Kind
@@ -52,6 +52,7 @@ class Circus(Story):
     without_plug: Sequence[str] = (RINGMASTER, *ACROBATS)
     names: ClassVar = {**ACROBATS, RINGMASTER: "Ringmaster", "customer": "The crowd"}
     symbols: ClassVar = dict.fromkeys(names, "person")
+    cause: Cause = "one yes"
     can_hurry = True
     """Whether an acrobat who is in doubt has a button that asks the other one for the decision."""
 
@@ -106,7 +107,7 @@ class Circus(Story):
 
     def tableau(self, world: World) -> Iterable[Piece]:
         lola, hugo = (self.doing(name, world) for name in ACROBATS)
-        return trapeze_act(lola, hugo, is_ringmaster_splashed=self.victim(world) == RINGMASTER)
+        return trapeze_act(lola, hugo, self.cause, is_ringmaster_splashed=self.victim(world) == RINGMASTER)
 
     def disk(self, name: str, saved: Any) -> str:
         return ""  # the pictures show what is on the disks
@@ -267,9 +268,7 @@ class _OneYes(Circus):
     boast = "I designed this act myself. The custard is purely decorative."
     last_word = "One “Ready!” sounded like plenty. Has anybody got a spoon?"
     prelude = (REQUEST,)
-    opening = (
-        "An acrobat who is ready can hurry the other. On “Go!” they swing out, and one falls if the other has quit."
-    )
+    opening = "The ringmaster has asked “All set?” Anybody who swings out after the other has quit will fall."
     experiments = (
         Experiment(
             "Beginner’s luck",

@@ -28,8 +28,8 @@ TAKEAWAYS = {
     "one yes": Takeaway(
         "Atomic commit",
         "Replace the acrobats with two databases, and the catch with a transaction that changes both. Two-phase "
-        "commit makes the transaction atomic by giving every participant a veto: a single no, or a vote that times "
-        "out, aborts it.",
+        "commit makes the transaction atomic (all or nothing) by giving every participant a veto: a single no, or a "
+        "vote that times out, aborts it.",
     ),
     "a shop and its warehouse": Takeaway(
         "The dual-write problem",

@@ -101,7 +101,7 @@ def _booth(office: Office, *, is_shared: bool, is_refused: bool) -> Iterator[Pie
     elif office.has_promise:
         yield Sign(KEEP_ANN_OUT, _BOOTH, -130, "thought", 18, key="in memory", motion="bounce")
     elif office.is_closed or office.has_forgotten:
-        yield Sign("Did I promise?" if office.is_closed else "La la la…", _BOOTH, -130, "thought", key="in memory")
+        yield Sign("What does Bob say?" if office.is_closed else "La la la…", _BOOTH, -130, "thought", key="in memory")
 
 
 def _ann(ann: AnnIs, *, is_shared: bool) -> Iterator[Piece]:

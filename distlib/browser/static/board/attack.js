@@ -68,7 +68,7 @@
         mood: holds ? "held" : "won",
         scene: { ...scene, nodes: dsBoard.reacting(scene.nodes, level.harm, level) },
         flying: [],
-        stamp: dsBoard.drawEnding(level.harm, level, { isHeld: holds }),
+        stamp: dsBoard.drawEnding(level.harm, level, { isHeld: holds, scene }),
         invitation: button("onward", next.go, { look: "invitation", symbol: "next" }, next.label),
         note: [
           el(holds ? ".headline" : ".headline.failed", {}, text(HEADLINES[level.verdict])),

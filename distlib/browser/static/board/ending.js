@@ -17,8 +17,8 @@
     return nodes.map((node) => (reaction && node.portrait === reaction.portrait ? { ...node, mood: reaction.mood } : node));
   };
 
-  /* Return a level's ending for this headline. `isHeld` is true if the protocol survived. */
-  dsBoard.drawEnding = (headline, level, { isHeld }) => {
+  /* Return a level's ending for this headline. `isHeld` is true if the protocol survived, and `scene` is the last one. */
+  dsBoard.drawEnding = (headline, level, { isHeld, scene }) => {
     const verdict = el(isHeld ? ".verdict.held" : ".verdict", {}, headline);
     const reaction = reactionTo(headline, level);
     if (!reaction) return verdict;
@@ -26,7 +26,7 @@
     return [
       props.length > 0 && el(".cartoon", { "aria-hidden": true }, el(".props", {}, props.map(dsBoard.drawProp))),
       verdict,
-      el(".reaction", {}, el("span.speaker", {}, dsBoard.face(portrait, mood), name), el("span.bubble", {}, text)),
+      el(".reaction", {}, el("span.speaker", {}, dsBoard.face(portrait, dsBoard.moodIn(scene, portrait) ?? mood), name), el("span.bubble", {}, text)),
     ];
   };
 })();

@@ -341,7 +341,7 @@
     view.draw({
       mode: "play",
       mood: hasEnded ? (won || breach ? "won" : "held") : isFresh ? "fresh" : "",
-      scene: { ...scene, nodes, ...(isDareOver && { stake: { ...scene.stake, note: proof || game.showsGuarantees ? "" : text("noDanger") } }) },
+      scene: { ...scene, nodes, ...(proof && { crashes: null }), ...(isDareOver && { stake: { ...scene.stake, note: proof || game.showsGuarantees ? "" : text("noDanger") } }) },
       flying: hasEnded ? [] : flying,
       working: hasEnded || isFresh ? undefined : (run.job ?? run.now).event?.node,
       isLively,
@@ -349,7 +349,7 @@
       envelope: finale ? finalEnvelope : isOver ? undefined : (message) => envelope(game, message),
       goal: dsBoard.goalOf(game.level, taskIn(game)),
       rule: (breach ?? game.guarantees.current)?.rule,
-      stamp: hasEnded && dsBoard.drawEnding(headlineOf(game), game.level, { isHeld: !won && !breach }),
+      stamp: hasEnded && dsBoard.drawEnding(headlineOf(game), game.level, { isHeld: !won && !breach, scene }),
       invitation: hasEnded && invitation(game),
       note: breach ? breachNote(game) : !hasEnded ? commentary(game) : proof && game.showsGuarantees ? truthNote(game) : ending(game),
       todo: run.job && todo(game),

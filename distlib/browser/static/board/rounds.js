@@ -107,19 +107,24 @@
       const { level, options } = this.game;
       const { stars } = this;
       const { takeaway, hasBlueprint } = level;
+      const scenery = dsBoard.scenery(level.scenery);
+      const actors = el(".actors", { "aria-hidden": true }, dsBoard.actorsOf(level, "happy"));
       const scene = el(
         ".finale",
         {},
-        dsBoard.scenery(level.scenery),
+        scenery,
         el(".verdict.held", {}, text("puzzleComplete")),
         stars !== undefined && dsBoard.drawStars(stars),
-        el(".actors", { "aria-hidden": true }, dsBoard.actorsOf(level, "happy")),
+        actors,
         el(".opponent", {}, dsBoard.drawEngineer({ mood: "sheepish", words: text(hasBlueprint ? dsBoard.variantFor(level, FAREWELLS) : "afterCover") })),
       );
       const lesson = el(".takeaway", {}, el(".caption", {}, text("takeaway")), el(".term", {}, takeaway.title), el(".said", {}, takeaway.text));
       const replay = (_, place) => button(`change ${place}`, () => this.deploy(place), {}, text("round", { number: place + 2 }));
       const replays = [this.backButton(), this.changes.map(replay), hasBlueprint && button("design", () => this.design(), {}, text("redesign"))];
       this.show(el(".closing", {}, scene, lesson, dsBoard.exits(options), el(".tools", {}, replays)), text("puzzleComplete"), "[data-do=onward]");
+      const tableau = new dsBoard.Tableau(scenery, actors); // the happy ending takes the place of the portraits
+      tableau.draw(this.designer?.blueprint.designs.find(({ verdict }) => verdict === "holds").attack.at(-1).scene.tableau);
+      new ResizeObserver(() => tableau.aim()).observe(scene);
       dsBoard.confetti(scene);
     }
   };

@@ -91,7 +91,7 @@ dsBoard.WORDS = {
   stepTaken: "Step {count}",
   exploitIt: "You’ve found a crack. Can you turn it into real damage?",
   begin: "Tap an envelope to deliver it.",
-  tapToDeliver: "It hasn’t arrived yet. Tap its envelope when you want it to.",
+  tapToDeliver: "It hasn’t arrived yet. Tap its envelope to deliver it.",
   coach: "Tap to deliver",
   beginWithoutMail: "Nothing is in flight yet. Use the buttons on the cards.",
   keyLose: "Tap {symbol} to lose a message.",
@@ -145,11 +145,11 @@ dsBoard.WORDS = {
   breakOrSkip: "Can you find out how it breaks? If you’d rather not, skip to the true one.",
   checkLast: "Check the last guarantee",
   leftover: "The other one is false:",
-  breakLeftover: "Disprove it",
+  breakLeftover: "Break the false one",
   mustHold: "Attack it as much as you like. The *model checker* can then try every other attack for you.",
   stillStanding: "It has held so far. Keep trying, or let the *model checker* try every attack for you.",
   attackingGuarantee: "A program called a model checker now tries every possible attack on this guarantee: *{text}*",
-  guaranteeSettling: "Nothing breaks this guarantee. Now watch how your run ends.",
+  guaranteeSettling: "Nothing breaks this guarantee. Watch the protocol finish its work.",
   betWon: "Good bet: it holds!",
   guaranteeHolds: "This guarantee holds",
 
@@ -261,7 +261,7 @@ dsBoard.WORDS = {
 
   // The later rounds
   breakHotfix: "Round 2: break the engineer’s fix",
-  breakShortcut: "Round 2: break the next release",
+  breakShortcut: "Round 2: break the next version",
   breakAgain: "Round 3: break it again",
   roundTitle: "Round {number}: {title}",
   finishPuzzle: "Finish",
