@@ -4,7 +4,7 @@ import pytest
 from playwright.sync_api import expect
 
 from distlib.browser._board.changes.puzzles import CHANGES
-from tests.book.playing import board_of, press, win_by_keyboard
+from tests.book.playing import board_of, open_solved_puzzles, press, ship, skip_to_the_blueprint, win_by_keyboard
 
 pytestmark = pytest.mark.browser
 
@@ -57,6 +57,25 @@ def test_every_puzzle_opens_on_a_phone_with_its_characters_in_sight(page):
         board.locator("[aria-busy=false] .db-puppet").first.wait_for()
         assert board.evaluate(COVERED_FACES) == 0, name
         board.locator("[data-do=close]").click()
+
+
+def test_a_card_shows_the_same_face_as_the_tableau(page):
+    board = open_on_a_phone(page)
+    expect(board.get_by_role("group", name="Hugo", exact=True).locator(".db-face")).to_have_attribute(
+        "data-mood", "smug"
+    )
+
+
+def test_the_closing_screen_shows_the_happy_ending(page):
+    open_solved_puzzles(page)
+    board = board_of(page, "one yes")
+    skip_to_the_blueprint(board)
+    designs = "Object.values(book.levels).flatMap(({designs}) => designs ?? [])"
+    ship(board, page.evaluate(f"{designs}.find(({{verdict}}) => verdict === 'holds').keys"))
+    board.get_by_role("button", name="Skip to the verdict").click()
+    board.get_by_role("button", name="Finish", exact=True).click()
+    expect(board.locator(".db-finale [data-picture=bouquet]").first).to_be_visible()
+    expect(board.locator(".db-finale .db-actor").first).to_be_hidden()
 
 
 def test_a_screen_reader_still_hears_what_an_acrobat_is_doing(page):

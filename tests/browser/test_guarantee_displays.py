@@ -47,6 +47,11 @@ def test_a_false_guarantee_has_a_hint_an_explanation_and_reactions_and_each_fits
             assert len(guarantee.last_word) <= PHONE_BUBBLE
 
 
+@pytest.mark.parametrize("name", GUARANTEED)
+def test_the_false_guarantee_in_the_bet_has_a_short_reason_for_a_player_who_does_not_break_it(name):
+    assert 0 < len(first_round(name)["guarantees"][1]["finding"]) <= 2 * PHONE_LINE
+
+
 def test_the_claim_of_a_faulty_protocol_is_not_reported_to_hold(monkeypatch):
     monkeypatch.setattr(GAMES["a file moves"], "guarantees", [Guarantee("The essay is safe.")])
     assert [guarantee["holds"] for guarantee in next(games.levels("a file moves"))["guarantees"]] == [False]

@@ -177,6 +177,7 @@ class CarefulBanks(StreetBanks):
             "If both banks vote yes, Bob gets paid.",
             lambda step: _states(step) == [tpc.ABORTED, tpc.IN_DOUBT, tpc.IN_DOUBT],
             hint="A vote counts only once it arrives. How long will the coordinator wait for it?",
+            flaw="If a vote is late, the coordinator times out and aborts.",
             headline="Two yes votes, no payment",
             why=(
                 "Both banks said yes, but the coordinator didn’t have both votes, so it aborted. No money was lost, so "
