@@ -11,7 +11,6 @@ from typing import Any, Self
 from distlib.browser._board.changes.change import Change
 from distlib.browser._board.display import Happening, Label, Stake
 from distlib.browser._board.displays.branches import OPENING, TOTAL, Friends, snapshot, uncounted, why_not_doubled
-from distlib.browser._board.tableaux.branches import BILL
 from distlib.node import CancelTimer, Send, SetTimer, Step, World
 
 # The changed protocols ------------------------------------------------------------------------------------------------
@@ -109,12 +108,12 @@ def started_audit(ann: MarkingBranch, bob: MarkingBranch, cat: MarkingBranch) ->
 
 
 def _shared_marker() -> dict[str, Any]:
-    """Return a game in which only Bob has yet to count, and his $10 is already late for Cat's count."""
+    """Return a game in which only Bob has yet to count, and may pay either Ann or Cat."""
     ann = RelayingBranch((), OPENING, recorded=OPENING, awaiting_marker=frozenset("c"))
-    bob = MarkingBranch(("c",), OPENING - 10, passes_to=("c", "a"))
+    bob = MarkingBranch(("c",), OPENING, passes_to=("c", "a"))
     cat = RelayingBranch(("a",), OPENING, recorded=OPENING, awaiting_marker=frozenset("b"))
     choices = (SetTimer((payee, 20), (1, 1)) for payee in bob.passes_to)
-    start = {"a": (ann, (Send("b", snapshot.Marker()),)), "b": (bob, (Send("c", snapshot.Money(10)), *choices))}
+    start = {"a": (ann, (Send("b", snapshot.Marker()),)), "b": (bob, tuple(choices))}
     return {"nodes": {"a": ann, "b": bob, "c": cat}, "start": start, "always": {"adds up": _ends_right}}
 
 
@@ -128,31 +127,20 @@ class Marked(Friends):
         """Return whether the total is final and right."""
         return is_final(world) and adds_up(world)
 
-    def message_from(self, source: str, message: Any) -> Label:
-        """Return the label of a payment, of Ann's letter, or of a marker."""
-        if isinstance(message, snapshot.Marker) and source != "a":
-            return Label("Marker", "wait")
-        return super().message_from(source, message)
-
     def status(self, name: str, world: World) -> Label:
         """Return whose marker Ann is waiting for, her reaction to the total, or whether a friend has counted."""
         node: Any = world.nodes[name]
         if name != "a":
-            return self.celebration(name, world) or Label("hasn’t counted" if node.recorded is None else "has counted")
+            return self.celebration(name, world) or self.progress(name, world)
         if self.harm(world) or not node.awaiting_marker:
             return self.anns_status(world)
         if len(node.awaiting_marker) > 1:
             return Label("adds late money")
         return Label(f"adds money until {self.name(min(node.awaiting_marker))}’s marker")
 
-    def is_adding(self, name: str, world: World) -> bool:
-        """Return whether a friend has counted, and is still waiting for a marker."""
-        node: Any = world.nodes[name]
-        return node.recorded is not None and bool(node.awaiting_marker)
-
-    def savings(self, node: Any) -> str:
-        """Return a friend's balance, with any money that has been set aside."""
-        return f"${node.balance - node.aside} +\xa0${node.aside}\xa0aside" if node.aside else super().savings(node)
+    def aside(self, node: Any) -> int:
+        """Return the money that arrived after a marker, before this friend counted."""
+        return int(node.aside)
 
     def stake(self, world: World) -> Stake:
         """Return the total, and whether it is final."""
@@ -170,8 +158,6 @@ class _Ring(Marked):
     """Shows one marker that goes from Bob to Cat to Ann, and what each of them would do with late money."""
 
     goal = "Get a final total that isn’t $300."
-    bob_keeps = OPENING - 10 - BILL
-    top = ("b",)
     pets = ("racing guppy", "pony")
 
     def dead_end(self, world: World) -> str:
@@ -183,9 +169,13 @@ class _Ring(Marked):
             return "Bob paid before he counted, so Ann was right to add the $20."
         return "" if ann.awaiting_marker else "Bob counted the $20, and Ann has stopped adding, so it’s counted once."
 
+    def timer(self, name: str, timer: Any) -> str:
+        """Leave out the amount, so that Bob's two buttons fit side by side on a phone."""
+        return f"Pay {self.name(timer[0])}"
+
     def message_from(self, source: str, message: Any) -> Label:
         label = super().message_from(source, message)
-        return label._replace(detail="Bob has counted") if label.text == "Marker" else label
+        return label._replace(detail="“Bob has counted”") if label.detail else label
 
     def status(self, name: str, world: World) -> Label:
         node: Any = world.nodes[name]
@@ -263,7 +253,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             title="Share one marker",
             star=1,
             rule="Friends add late money until the marker arrives. The marker goes from Bob to Cat to Ann.",
-            so_far="Cat has counted, so Bob’s $10 is late. When he counts, he’ll mail the marker: “I’ve counted”.",
+            so_far="Ann and Cat have counted, so Bob’s $20 will be late, whichever of them he pays.",
             why=(
                 "Bob’s $20 went straight to Ann, but his marker went through Cat. One overtook the other, so Ann "
                 "was wrong about whether he had counted it. A marker protects only its own route, or “channel”."
@@ -280,8 +270,8 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             rule="Only Ann’s “Count!” makes a friend count. Money that arrives after a marker is still left out.",
             so_far="Now every route that carries money gets a marker. Bob owes Cat $20, and Cat owes Ann $20.",
             why=(
-                "Bob counted the $20, so it reached Cat after his marker. Cat hadn’t counted yet, so she passed it "
-                "on before her own marker. Ann mistook it for uncounted money and added it again."
+                "Bob counted the $20, then mailed it to Cat. She passed it on before she counted, so it reached Ann "
+                "before Cat’s marker. Ann took it for uncounted money, and added it again."
             ),
             hint="Cat leaves out money that comes after a marker. Could the same $20 come before another marker?",
             boast="Fine, markers for everybody. But only Ann gives the orders.",

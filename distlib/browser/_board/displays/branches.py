@@ -8,7 +8,7 @@ from typing import Any, ClassVar
 
 from distlib.browser._board.display import Display, Entry, Experiment, Guarantee, Happening, Label, Stake
 from distlib.browser._board.displays.story import Story
-from distlib.browser._board.tableaux.branches import BILL, Payment, Pet, Saver, savings_club
+from distlib.browser._board.tableaux.branches import BILL, Payment, Pet, Saver, marker_lesson, savings_club
 from distlib.browser._board.tableaux.pieces import Piece
 from distlib.node import World
 
@@ -18,6 +18,7 @@ TOTAL = 300
 OPENING = 100
 PAYERS = {"b": "a", "c": "b"}
 """Each payee's only payer. Only that payer's marker stops the payee from recording in-flight payments."""
+_LEFT_TO_RIGHT = ("b", "a", "c")
 _CHORES = {"b": "hiding his shoes", "c": "buying biscuits"}
 
 
@@ -117,17 +118,13 @@ class Friends(Story):
         """Return whether the friends have earned their puppy."""
         raise NotImplementedError
 
-    def savings(self, node: Any) -> str:
-        """Return the balance of a friend who hasn't counted."""
-        return f"${node.balance}"
+    def aside(self, node: Any) -> int:
+        """Return the money that a friend has received, but keeps out of the count."""
+        return 0
 
     def late_money(self, name: str, world: World) -> int:
         """Return the money that a friend has added after counting."""
         return int(getattr(world.nodes[name], "in_flight", 0))
-
-    def is_adding(self, name: str, world: World) -> bool:
-        """Return whether the tableau shows that a friend is still adding late money."""
-        return False
 
     def tableau(self, world: World) -> Iterable[Piece]:
         """Return the friends with their money and their counts, or with the pet that they have bought."""
@@ -143,9 +140,15 @@ class Friends(Story):
     def _saver(self, name: str, world: World) -> Saver:
         node: Any = world.nodes[name]
         own = self.bob_keeps if name == "b" else OPENING
-        bills, counted = (max(0, (amount or 0) - own) // BILL for amount in (node.balance, node.recorded))
-        late, is_adding = self.late_money(name, world), self.is_adding(name, world)
-        return Saver(self.name(name), node.balance, bills, node.recorded, counted, late, is_adding)
+        balance = node.balance - self.aside(node)
+        bills, late = max(0, balance - own) // BILL, self.late_money(name, world)
+        return Saver(self.name(name), balance, bills, node.recorded, late, self.aside(node))
+
+    def progress(self, name: str, world: World) -> Label:
+        """Return whether a friend has counted, and whether Bob's count includes the $20."""
+        if name in uncounted(world):
+            return Label("hasn’t counted")
+        return Label("counted the $20" if name == "b" and _has_counted_payment(world.nodes[name]) else "has counted")
 
     def anns_status(self, world: World) -> Label:
         """Return Ann's reaction to the total."""
@@ -161,7 +164,8 @@ class Friends(Story):
 
     def total(self, world: World, note: str, tone: str) -> Stake:
         """Return a stake that shows the sum. Late money is included only after everybody has counted."""
-        terms = ["?" if each.recorded is None else f"${each.recorded}" for each in world.of(snapshot.Branch)]
+        friends: list[Any] = [world.nodes[name] for name in _LEFT_TO_RIGHT]
+        terms = ["?" if each.recorded is None else f"${each.recorded}" for each in friends]
         if uncounted(world):
             return Stake(note, tone, [("Total", " + ".join(terms))])
         counts, late = sum(_balances(world)), sum(self.late_money(name, world) for name in self.names)
@@ -173,7 +177,7 @@ class Friends(Story):
         node: Any = world.nodes[name]
         shade = [*self.names].index(name)
         if node.recorded is None:
-            money = Entry(f"Has {self.savings(node)} now", shade=shade, is_firm=False, symbol="piggy")
+            money = Entry(f"Has ${node.balance - self.aside(node)} now", shade=shade, is_firm=False, symbol="piggy")
         else:
             late = f" +\xa0${added}\xa0late" if (added := self.late_money(name, world)) else ""
             money = Entry(f"Wrote down ${node.recorded}{late}", shade=shade, symbol="piggy")
@@ -189,8 +193,8 @@ class Friends(Story):
     def message_from(self, source: str, message: Any) -> Label:
         """Return the label of a payment or a marker. Ann's markers start the count, so they read differently."""
         if isinstance(message, snapshot.Money):
-            return Label(f"${message.amount}", "good")
-        return Label("Count!") if source == "a" else Label("I’ve counted", "wait")
+            return Label(f"${message.amount}", "good", symbol="piggy")
+        return Label("Count!") if source == "a" else Label("Marker", "wait", "“I’ve counted”")
 
 
 class _Markers(Friends):
@@ -204,10 +208,11 @@ class _Markers(Friends):
     def status(self, name: str, world: World) -> Label:
         """Return Ann's reaction to the total, or whether a friend has counted."""
         if name in uncounted(world):
-            return Label("hasn’t counted")
+            return self.progress(name, world)
         if name == "a":
             return self.anns_status(world)
-        return self.celebration(name, world) or (self.cats_status(world) if name == "c" else Label("has counted"))
+        status = self.cats_status(world) if name == "c" else self.progress(name, world)
+        return self.celebration(name, world) or status
 
     def cats_status(self, world: World) -> Label:
         """Return Cat's status once she has counted."""
@@ -223,23 +228,23 @@ class _Markers(Friends):
         friend = self.name(step.name)
         match step.subject:
             case snapshot.Money(amount=amount) if node.recorded is None:
-                return f"The ${amount} arrives in time for {friend}’s count."
+                return f"Money doesn’t start a count, so it just goes into {friend}’s piggy bank."
             case snapshot.Money(amount=amount) if _is_open(step.name, step.before):
                 payer = self.name(PAYERS[step.name])
-                return f"It came before {payer}’s letter, so {payer} didn’t count it. {friend} adds it."
+                return f"It came before {payer}’s marker, so {payer} didn’t count it. {friend} adds it."
             case snapshot.Money(amount=amount):
                 payer = self.name(PAYERS[step.name])
-                return f"It came after {payer}’s letter, so {payer} has already counted it."
+                return f"It came after {payer}’s marker, so {payer} has already counted it."
             case "look" if node.recorded is None:
                 return f"{friend} counts ${node.balance} and mails “Count!” to the others."
             case snapshot.Marker() if node.recorded is None:
                 other = self.name("c" if step.name == "b" else "b")
-                return f"{friend} counts ${node.balance}, and mails “I’ve counted” to {other}."
+                return f"{friend} counts ${node.balance}, and mails {other} a marker, which says “I’ve counted”."
             case snapshot.Marker() if _is_open(step.name, step.before) and not _is_open(step.name, step.after):
                 payer = self.name(PAYERS[step.name])
                 return f"Now {friend} knows that {payer} has counted."
             case snapshot.Marker():
-                return f"{friend} has already counted, so this letter changes nothing."
+                return f"{friend} has already counted, so this changes nothing."
             case (_, amount) if node.recorded is None:
                 return f"The ${amount} has left, so it won’t be in {friend}’s count."
             case (_, amount):
@@ -261,7 +266,7 @@ class _Markers(Friends):
             return "No puppy until all three have counted."
         if _payments(world):
             return "Some money is still in the mail."
-        return "One last letter is in the mail." if _paid_to_cat(world) else "Bob still owes Cat $20."
+        return "One last marker is in the mail." if _paid_to_cat(world) else "Bob still owes Cat $20."
 
 
 class _WithoutLateMoney(_Markers):
@@ -302,8 +307,8 @@ class _Savings(_Markers):
     title = "Money in flight"
     story = (
         "Ann, Bob and Cat have saved exactly $300 for a puppy. Ann wants to check that it’s all there, but Bob is "
-        "about to mail Cat $20. Mail from one friend to another arrives in order. Bob and Cat count as soon "
-        "as any letter arrives, then mail “I’ve counted” to each other."
+        "about to mail Cat $20. Mail from one friend to another arrives in order. Bob and Cat count when “Count!” "
+        "or a marker arrives, then mail each other a marker: “I’ve counted”."
     )
     goal = "Get a final total that isn’t $300."
     prelude = ("timer a b", "deliver a>b Money", "timer a look")
@@ -325,7 +330,7 @@ class _Savings(_Markers):
         Experiment(
             "The $30 heist",
             "Make everybody’s first count miss both payments.",
-            "Cat’s letter reached Bob before the $10 did, so both payments were in the mail.",
+            "Cat’s marker reached Bob before the $10 did, so both payments were in the mail.",
             lambda step: _balances(step.after) == [90, 80, 100] != _balances(step.before),
         ),
     )
@@ -344,14 +349,15 @@ class _Savings(_Markers):
             dead_end=_why_not_missed,
         ),
         Guarantee(
-            "Adding late money always gives $300.",
+            "Adding late money never counts it twice.",
             lambda step: _doubled(step.after) > _doubled(step.before),
             hint="Could Cat receive $20 that Bob has already counted?",
             headline="Ann orders a pony",
             why=(
-                "Bob counted the $20 before he mailed it, and Cat counted it again. She had a clue: his “I’ve "
-                "counted” arrived first."
+                "Bob counted the $20 before he mailed it, and Cat added it again. She had a clue: his marker arrived "
+                "before the money."
             ),
+            flaw="Adding it after the marker makes $320.",
             last_word="Think of it as a very tall puppy.",
             rule="If money reaches Cat after she has counted, she adds it to the total.",
             display=_WithAllLateMoney(),
@@ -359,13 +365,13 @@ class _Savings(_Markers):
         ),
         Guarantee(
             "Cat can always tell if Bob counted the $20.",
-            rule="Bob mails “I’ve counted” as soon as he counts, and his mail arrives in order.",
+            rule="Bob mails his marker as soon as he counts, and his mail arrives in order.",
         ),
     )
-    hint = "Can the $20 overtake Bob’s letter, or the other way round?"
+    hint = "Can the $20 overtake Bob’s marker, or the other way round?"
     why = (
-        "Bob’s “I’ve counted” is called a marker. Money that arrives before it isn’t in his count, so Cat adds it. "
-        "Adding money that arrives after it would give $320."
+        "Bob’s mail arrives in order. If the $20 comes before his marker, he paid before counting, so Cat adds it. "
+        "If the marker comes first, he has already counted the $20."
     )
     triumph = "They get the puppy"
     boast = "It’s three piggy banks. How hard can counting be?"
@@ -378,6 +384,10 @@ class _Savings(_Markers):
         "deliver a>b Marker",
         "deliver b>c Marker",
     )
+
+    def tableau(self, world: World) -> Iterable[Piece]:
+        """Return the friends with their money, or the rule for late money once it has earned them the puppy."""
+        return marker_lesson() if self.is_settled(world) else super().tableau(world)
 
     def mistake(self, world: World) -> str:
         """Say how much money the counts have missed so far."""

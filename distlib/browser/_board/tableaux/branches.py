@@ -1,12 +1,13 @@
 """Three friends, each with a piggy bank that shows the balance now and a chalkboard that shows the recorded count.
 
-The $20 bill travels between the piggy banks. A chalkboard shows a picture of it if that count includes it.
+The $20 bill travels between the piggy banks. A chalkboard shows a picture of it if it was added as late money.
 """
 
 from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from typing import Literal, NamedTuple, TypeAlias
 
 from distlib.browser._board.tableaux.pieces import Colour, Mood, Person, Piece, Prop, Shape, Sign, box, disc, picture
@@ -17,15 +18,14 @@ BILL = 20  # dollars
 
 
 class Saver(NamedTuple):
-    """A friend's balance and count in dollars, and the number of $20 bills in each of them."""
+    """A friend's money in dollars, and the number of $20 bills in the piggy bank, which excludes the money `aside`."""
 
     name: str
     balance: int
     bills: int
     recorded: int | None
-    counted_bills: int
     late: int
-    is_adding: bool
+    aside: int
 
 
 class Payment(NamedTuple):
@@ -75,7 +75,8 @@ _CLOUD = disc(0, -26, 36, 26) + disc(-22, -16, 18) + disc(22, -16, 18) + disc(-5
 def savings_club(savers: Sequence[Saver], mail: Sequence[Payment], pet: Pet) -> Iterator[Piece]:
     """Yield the friends and their money. Once they have bought a pet, it takes the place of the piggy banks."""
     places = _PLACES_WITH_PET if pet else _PLACES
-    if not pet and not any("Cat" in (each.payer, each.payee) for each in mail):  # that mail needs the same space
+    is_sky_taken = any("Cat" in (each.payer, each.payee) for each in mail) or any(each.aside for each in savers)
+    if not pet and not is_sky_taken:
         yield Shape(_CLOUD, "white", 72, -118, key="dream")
         yield Prop(_DOG, 72, -120, 48, key="pet")
     for saver in savers:
@@ -92,6 +93,22 @@ def savings_club(savers: Sequence[Saver], mail: Sequence[Payment], pet: Pet) -> 
             yield from _winged(payment.amount, 50 + 30 * number, -128, turn=-10)
         else:
             yield from _in_flight(payment, ahead=sum(each[:2] == payment[:2] for each in mail[:number]))
+
+
+def marker_lesson() -> Iterator[Piece]:
+    """Yield the friends with their puppy, beneath both orders in which the $20 and Bob's marker can arrive."""
+    for x, order, verdict in (
+        (-122, "$20, then marker", "Cat adds it"),
+        (122, "Marker, then $20", "Bob has counted it"),
+    ):
+        yield Shape(box(0, -102, 234, 72), "wood", x, key=f"{order} frame")
+        yield Shape(box(0, -106, 226, 64, 2), "ink", x, key=f"{order} board")
+        yield Sign(order, x, -139, size=18)
+        yield Sign(verdict, x, -108, "good", 18)
+    for name, x in _PLACES_WITH_PET.items():
+        yield replace(_owner(name, x, "puppy"), scale=0.85)
+    yield Prop(_DOG, 50, 8, 104, key="pet", motion="bounce")
+    yield from (Prop(_HEART, x, -58, 30, turn=x / 6 - 8, motion="bounce") for x in (-24, 122))
 
 
 def _writing(text: str, y: float, size: float, x: float = 0) -> str:
@@ -111,13 +128,13 @@ def _bill(amount: int, x: float, y: float, key: str, *, size: float = 1, turn: f
 def _saver(saver: Saver, x: float, facing: int, *, is_paying: bool) -> Iterator[Piece]:
     name, pig = saver.name, x + _TO_PIGGY_BANK * facing
     is_left = facing < 0
-    if saver.is_adding:
-        yield from _net(name, x, is_left=is_left)
+    if saver.aside:
+        yield from _set_aside(saver.aside, pig + 28 * facing)
     is_out_of_date = saver.recorded is not None and saver.recorded + saver.late != saver.balance
     mood: Mood = (
         "worried" if is_out_of_date else "calm" if saver.recorded is None else "smug" if saver.late else "happy"
     )
-    yield Person(name, x, 4, "carry" if saver.is_adding else "wave" if is_paying else "stand", mood, is_flipped=is_left)
+    yield Person(name, x, 4, "wave" if is_paying else "stand", mood, is_flipped=is_left)
     for number in range(saver.bills):
         yield from _bill(BILL, pig + 8 * number, -52 - 27 * number, "$20", turn=-8 * facing)
     parts: tuple[tuple[str, Colour, float], ...] = (
@@ -131,23 +148,20 @@ def _saver(saver: Saver, x: float, facing: int, *, is_paying: bool) -> Iterator[
     yield Shape(balance, "ink", pig, 2, 3, key=f"{name}’s balance", motion="bounce")
 
 
-def _net(name: str, x: float, *, is_left: bool) -> Iterator[Piece]:
-    """Yield the butterfly net with which a friend catches late money."""
-    mesh = "M50-104q2 26 22 24q18-2 20-20M60-100l8 19M72-98v18M83-98l-6 17M54-91q18 7 35 0"
-    yield Shape(mesh, "slate", x, 0, 1.5, is_flipped=is_left, key=f"{name}’s net")
-    yield Shape("M28-28L50-102" + disc(71, -104, 21, 6), "wood", x, 0, 4, is_flipped=is_left, key=f"{name}’s net")
+def _set_aside(amount: int, x: float) -> Iterator[Piece]:
+    """Yield a tall table with the money that a friend is keeping out of her count."""
+    yield Shape(box(-24, -4, 6, 68, 1) + box(24, -4, 6, 68, 1) + box(0, -70, 72, 7, 2), "wood", x, key="table")
+    yield from _bill(amount, x, -78, f"${amount}")
+    yield Sign("Set aside", x, -112, "wait", 17)
 
 
 def _chalkboard(saver: Saver, x: float) -> Iterator[Piece]:
     key = f"{saver.name}’s chalkboard"
     yield Shape(box(0, -60, 7, 56, 1) + box(0, -106, 94, 64), "wood", x, key=key)
     yield Shape(box(0, -110, 86, 56, 2), "ink", x, key=key)
-    late = [BILL] * (saver.late // BILL) + [10] * bool(saver.late % BILL)
-    notes = [BILL] * saver.counted_bills + late
-    text = "?" if saver.recorded is None else f"${saver.recorded}" + "+" * bool(late)
+    notes = [BILL] * (saver.late // BILL) + [10] * bool(saver.late % BILL)
+    text = "?" if saver.recorded is None else f"${saver.recorded}" + "+" * bool(notes)
     chalk = _writing(text, -152 if notes else -138, 1.1 if notes else 1.3)
-    if saver.counted_bills == len(notes) == 1:
-        chalk += "M-27-135q-6 10 0 20M27-135q6 10 0 20"  # brackets, because the count already includes this bill
     yield Shape(chalk, "white", x, width=3, key=f"{saver.name}’s count", motion="bounce")
     for number, amount in enumerate(notes):
         left = 42 * number - 21 * (len(notes) - 1)
