@@ -25,9 +25,9 @@ def ending(change, *keys):
 
 def test_cat_adds_the_payment_that_the_first_round_hid_before_the_shared_marker_can_reach_her():
     board = RING.board(games.arguments(NAME))
-    moves = board.scene(last_frame(board, BOB_COUNTS)["run"])["moves"]
+    moves = board.scene(last_frame(board, "timer b c", BOB_COUNTS)["run"])["moves"]
     assert [move["key"] for move in moves if "Marker" in move["key"]] == []
-    assert "Cat adds it" in last_frame(board, BOB_COUNTS, "deliver b>c Money")["event"]["note"]
+    assert "Cat adds it" in last_frame(board, "timer b c", BOB_COUNTS, "deliver b>c Money")["event"]["note"]
 
 
 @pytest.mark.parametrize(
@@ -41,7 +41,7 @@ def test_cat_adds_the_payment_that_the_first_round_hid_before_the_shared_marker_
     ],
 )
 def test_a_shared_marker_protects_only_the_routes_that_it_takes(keys, expected):
-    assert ending(RING, *keys, "deliver b>c Money", "deliver b>c Marker", "deliver c>a Marker") == expected
+    assert ending(RING, *keys, "deliver b>c Marker", "deliver c>a Marker") == expected
 
 
 def test_a_marker_on_every_route_catches_a_payment_that_cat_makes_before_counting():
