@@ -157,7 +157,7 @@ class _RudeDraft(TrustedSave):
 
 class _ImpatientMove(_RudeDraft):
     goal = "Put both servers in charge, with different files."
-    cause = "One server hands in the essay, and the other the rude draft."
+    cause = "Ann’s tutor finds her essay on one server, and her rude draft on the other."
     disaster = "two marks"
     timers: ClassVar = {**Essay.timers, "unfreeze": "Time out"}
 
@@ -273,7 +273,7 @@ _HOTFIXES = (
             "The old server took silence to mean that the move had failed, but the new server took charge anyway. "
             "Both are now in charge, which is called split brain, and a save to one never reaches the other."
         ),
-        hint="The old server can time out and call off the move. Does that stop the file from arriving?",
+        hint="What if the old server times out before it hears “Got the file”? Will it accept a save then?",
         display=_ImpatientMove(),
         arguments={
             "nodes": runs.chunk(server=_ImpatientServer) | {"directory": QuietDirectory()},

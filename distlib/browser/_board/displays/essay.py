@@ -108,7 +108,7 @@ class Essay(Story):
         if name == "client":
             return self.timer(name, timer) if was_sent(world, sharding.Take) and not has_heard(world) else ""
         if timer == "move" and was_sent(world, sharding.Give):
-            return "" if world.saved[name] else "Ask again"
+            return "" if world.saved[name] else "Repeat the order"
         return self.timer(name, timer)
 
     def status(self, name: str, world: World) -> Label:
@@ -302,7 +302,7 @@ class _EagerMove(TrustedSave):
     plays_on = True
     story = (
         "Ann is saving her essay while a technician moves her file to a new server. "
-        "Ann sees “Saved” only after a server has written her essay to its disk."
+        "A server says “Saved” only once the essay is on its disk, and erases that disk as it sends the file."
     )
     prelude = ("timer directory",)
     opening = "Ann’s save and the technician’s order are racing to the old server."
@@ -329,7 +329,7 @@ class _EagerMove(TrustedSave):
             _is_second_promise,
         ),
     )
-    hint = "Watch both disks during a move. Is the file always on one of them?"
+    hint = "Just after the old server sends the file, where is the only copy?"
     why = (
         "The old server wiped its disk as it sent the file, so the envelope that you lost held the only copy. "
         "A sender must keep its copy until the receiver replies “Got the file”, which is called an acknowledgement."
@@ -344,7 +344,7 @@ class _EagerMove(TrustedSave):
     def dead_end(self, world: World) -> str:
         """Say why the essay can no longer be lost."""
         if False in files_sent(world):
-            return "The file left blank, so the essay can only go to the new server, to stay."
+            return "The file was sent before the essay was in it. What if the save arrives first?"
         return "The essay has reached the new server, which never erases it." if has_file_arrived(world) else ""
 
 

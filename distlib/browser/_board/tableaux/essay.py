@@ -105,7 +105,7 @@ def new_server(move: Move, x: float, *, is_alarmed: bool = False) -> Iterator[Pi
 def study(move: Move, ending: Ending, *, has_seen_saved: bool, has_technician: bool) -> Iterator[Piece]:
     """Yield the study, given the state of the move and what Ann believes."""
     is_disaster = ending not in ("", "safe")
-    yield from _bed(is_woken=is_disaster) if has_seen_saved else _desk("shocked" if is_disaster else "worried")
+    yield from _bed(is_woken=is_disaster) if has_seen_saved else _desk(is_shocked=is_disaster)
     yield from old_server(move, _OLD_X, is_alarmed=is_disaster)
     yield from new_server(move, _NEW_X, is_alarmed=is_disaster)
     match ending:
@@ -130,12 +130,13 @@ def study(move: Move, ending: Ending, *, has_seen_saved: bool, has_technician: b
         yield Person("Technician", _DOOR, 4, "carry", "calm", _WRENCH, 0.95, is_flipped=True)
 
 
-def _desk(mood: Mood) -> Iterator[Piece]:
+def _desk(*, is_shocked: bool) -> Iterator[Piece]:
     yield Shape("M-226 0v-26h26V0M-226-26v-36", "wood", width=6)
-    yield Person("Ann", -208, 0, "sit", mood)
+    yield Person("Ann", -208, 0, "sit", "shocked" if is_shocked else "worried")
     yield Shape(box(-160, -36, 60, 8) + box(-182, 0, 7, 38, 2) + box(-138, 0, 7, 38, 2), "wood")
     yield Prop(_LAPTOP, -156, -41, 46)
-    yield Sign("Saving…", -175, -118, "wait", key="screen")
+    if not is_shocked:
+        yield Sign("Saving…", -175, -118, "wait", key="screen")
 
 
 def _bed(*, is_woken: bool) -> Iterator[Piece]:
@@ -181,7 +182,8 @@ def _tutor_reads_draft() -> Iterator[Piece]:
 
 
 def _two_marks(move: Move) -> Iterator[Piece]:
-    yield Person(TUTOR, _BETWEEN, 4, "shrug", "silly", motion="sway")
-    for state, x, turn in ((move.old, _BETWEEN - 34, -12), (move.new, _BETWEEN + 30, 12)):
+    yield Person(TUTOR, _BETWEEN, 4, "shrug", "worried", motion="sway")
+    yield Sign("Which is real?", _BETWEEN, -118, "speech", 18)
+    for state, x, turn in ((move.old, _OLD_X + 20, -12), (move.new, _NEW_X - 26, 12)):
         is_polite = state.file == "essay"
-        yield Sign("A+" if is_polite else "F", x, -122, "good" if is_polite else "bad", 27, turn=turn, motion="bounce")
+        yield Sign("A+" if is_polite else "F", x, 6, "good" if is_polite else "bad", 27, turn=turn, motion="bounce")
