@@ -230,15 +230,12 @@ class Counted(Story):
 
 
 class _WordCounted(Counted):
-    """Shows Ann's numbered edits, and the word count that is meant to catch a missing one."""
+    """Shows Ann's edits, and the word count that is meant to catch a missing one."""
 
     goal = "Make Ann hand in the wrong words."
     hides_senders = True
     offstage = ("client",)
     timers: ClassVar = {_CHECK.name: "Compare word counts"}
-
-    def message(self, message: Any) -> Label:
-        return Label(f"{_EDITS.index(message) + 1}. {super().message(message).text}")
 
     def tableau(self, world: World) -> Iterable[Piece]:
         old, new = (text_of(world, name) for name in SERVERS)
@@ -252,7 +249,7 @@ class _WordCounted(Counted):
     def dead_end(self, world: World) -> str:
         text = text_of(world, "s2")
         if text == _FINAL:
-            return "All four edits have arrived, so the new copy is right."
+            return "All four edits have arrived, so the new server’s copy is right."
         if "an old bore" not in text or "a real genius" in text:
             return "From here, the counts match only once all four edits have arrived."
         return ""
@@ -261,8 +258,8 @@ class _WordCounted(Counted):
         if self.harm(world):
             return Stake(f"Ann hands in “{' '.join(text_of(world, 's2'))}”.", "bad")
         if text_of(world, "s2") == _FINAL:
-            return Stake("It worked: the new copy has all four edits.")
-        return Stake("The tutor is looking forward to this.", "wait")
+            return Stake("It worked: the new server has all four edits.")
+        return Stake("Ann’s tutor will read the new server’s copy.", "wait")
 
     def harm(self, world: World) -> str:
         return "" if _only_final_version_is_handed_in(world) else "Right length, wrong essay"
@@ -270,9 +267,9 @@ class _WordCounted(Counted):
     def explain(self, step: Happening) -> str:
         text = text_of(step.after, "s2")
         if isinstance(step.subject, Edit):
-            return f"The new copy now reads “{' '.join(text)}”."
+            return f"Its copy now reads “{' '.join(text)}”."
         if _counts_match(step.after):
-            return "The counts match, so the new copy goes to the tutor."
+            return "The counts match, so Ann hands in the new server’s copy."
         return f"It has {_word_count(text)} words, not {_word_count(_FINAL)}. An edit must be missing, so Ann waits."
 
 
@@ -305,8 +302,8 @@ _SHORTCUTS = (
         boast="No more bouncing. And hold back any edit you like: I count every word.",
         last_word="Seven words out, seven in. I don’t read them, I’m not nosy.",
         star=0,
-        rule="The old server forwards edits. Ann hands in the new copy once the word counts match.",
-        so_far="Ann’s essay got through at last, but it’s rude! Her four polite edits are still in flight.",
+        rule="The old server forwards every save. Ann hands in her essay once the servers’ word counts match.",
+        so_far="Ann’s essay has moved, but it’s rude! She has saved four polite edits, which are still in flight.",
         why=(
             "“An old bore” and “a real genius” are both three words long, so the count couldn’t tell them apart. "
             "Real systems compare a checksum, a number that depends on what the text says, not just its length."

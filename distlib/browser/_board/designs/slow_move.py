@@ -141,7 +141,7 @@ def _outcome(world: World) -> Outcome:
 class _Checked(Counted):
     """Shows both copies of the essay, and the checksum that the old server is waiting for."""
 
-    triumph = "Saved in mid-move"
+    triumph = "Same checksum, top marks"
 
     def status(self, name: str, world: World) -> Label:
         server: Any = world.nodes[name]
@@ -149,8 +149,10 @@ class _Checked(Counted):
             return Label(f"expects checksum {server.expected}")
         if name == "s2" and server.held:
             return Label("holding an edit", "wait")
+        if name == "s2" and not server.has_file:
+            return Label("expects the draft")
         if name == "s2":
-            return Label("has the draft" if server.has_file else "expects the draft")
+            return Label(("has the draft", "has one edit of two", "has both edits")[len(server.applied)])
         return super().status(name, world)
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
@@ -235,7 +237,7 @@ _ATTACKS = {
             Move(_FILE, "Here comes the draft, insult and all. The cut is already ticked off."),
         ),
         why="An early cut finds nothing to cut, and then the draft brings the insult. The copies will never match.",
-        last_word="Every envelope arrived. I merely chose the order.",
+        last_word="I didn’t lose a thing. I merely chose the order.",
     ),
     "hold": _Attack(
         (

@@ -175,14 +175,14 @@ class _MissedDeadline(_Deadline):
 class _SlowMove(_Deadline):
     title = "A file moves slowly"
     story = (
-        "Ann is saving her essay into a blank file. "
-        "The librarian is moving that file to a new server, and turning the old server into a fish tank. "
-        "If no server replies “Saved”, Ann asks the librarian for directions and tries again. "
-        "The directions change before the fish move in."
+        "The librarian is moving Ann’s file to a new server, and turning the old one into a fish tank. "
+        "The fish move in only after the librarian says “Use new server”."
     )
+    normal = "When nothing fails, the essay moves before the fish arrive. Freezing ensures that no save is left behind."
+    normal_moves = (*Essay.normal_moves, "deliver directory>s1 Drop(move 1)")
     timers: ClassVar = {**Essay.timers, "again": "Ask for directions"}
     prelude = ("timer directory move", "deliver directory>s1")
-    opening = "Ann pressed Save as her file moved out."
+    opening = "The old server has sent the blank file, and now refuses saves: it’s frozen. Ann’s save is in flight."
     experiments = (
         Experiment(
             "Cold shoulder",
@@ -207,13 +207,12 @@ class _SlowMove(_Deadline):
         Guarantee(
             "Ann’s essay never lands in the fish tank.",
             _lands_in_fish_tank,
-            rule="The fish move in only after the librarian starts telling everybody “Use new server”.",
+            rule="The fish move in only after the librarian says “Use new server”.",
             hint="New directions can’t change an envelope that Ann has already sent. How long can you delay one?",
             headline="The guppy ate my homework",
             why=(
-                "Ann’s save arrived after the fish, so it went to a stale (outdated) address. "
-                "A server writes to disk and then replies, but a guppy just chews. "
-                "Until Ann gets a reply, she obeys any directions that arrive."
+                "You delayed Ann’s save until the fish had moved in, so its address was stale (out of date). "
+                "New directions can’t redirect a message that is already in flight."
             ),
             last_word="It’s our new liquid-cooled storage.",
             on_loss="A lost save lands nowhere. It has to be delivered.",
@@ -223,7 +222,7 @@ class _SlowMove(_Deadline):
         Guarantee(
             "Once Ann finds the new server, she stays.",
             is_misdirected,
-            rule="Ann obeys any directions that arrive. The librarian never switches back to the old server.",
+            rule="Ann can ask for directions, and obeys any that arrive. The librarian never switches back.",
             hint="Ann can ask twice. Must the answers arrive in order?",
             headline="Sent to the wrong door",
             why=(
@@ -233,6 +232,7 @@ class _SlowMove(_Deadline):
             last_word="She always follows the latest advice. The latest to arrive, anyway.",
             display=_MissedDeadline(),
             dead_end=_why_ann_stays,
+            flaw="A delayed “Use old server” can arrive after “Use new server”, and Ann obeys it.",
         ),
         Guarantee(
             "If a server says “Saved”, the essay is safe.",
@@ -241,8 +241,8 @@ class _SlowMove(_Deadline):
     )
     hint = "The essay could be left behind, overwritten or deleted too early. Can you make any of those happen?"
     why = (
-        "Ann keeps her own copy of the essay until she sees “Saved”, so if the guppy eats a save, she retries. "
-        "Only the new server says “Saved”, and only once the essay is on its disk."
+        "A server says “Saved” only once the essay is on its disk, and the old disk is wiped only once the new "
+        "server has the file. A guppy never says “Saved”, so if it eats a save, Ann tries again."
     )
     boast = "New directions first, fish second. It’s watertight."
     last_word = "Freeze, copy, confirm, wipe. Dull, isn’t it? I’m very proud."
@@ -269,7 +269,7 @@ class _SlowMove(_Deadline):
         """Describe a near miss, or the reason for a dead end."""
         match step.subject:
             case sharding.Give() if old_copy_state(step.before) == sharding.SERVES:
-                return "The old server sends the file, and freezes its own copy so that nobody can change it."
+                return "The old server sends the file and freezes: it refuses saves, which would be left behind."
             case sharding.Write() if is_save_at_old_server(step, sharding.SERVES):
                 return "The file hasn’t left yet, so this is the right server, and it accepts the essay on time."
             case sharding.Drop() if not step.is_ignored:

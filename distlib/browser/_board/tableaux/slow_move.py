@@ -97,7 +97,7 @@ def rally(move: Move, hops: int, *, is_loop: bool, has_seen_saved: bool) -> Iter
 
 
 def weigh_in(old: Sequence[str], new: Sequence[str], excess: int, outcome: Outcome) -> Iterator[Piece]:
-    """Yield scales with a copy of the essay on each pan. The new copy has `excess` more words than the old one."""
+    """Yield the librarian's scales, with a copy of the essay on each pan. The new one has `excess` more words."""
     tilt = max(-3, min(3, excess)) * 5
     yield Shape("M-24 6l24-36l24 36z", "slate")
     yield Shape(f"M{-_PAN_X} 0H{_PAN_X}", "wood", 0, -24, 8, turn=tilt * 0.75)
@@ -107,7 +107,13 @@ def weigh_in(old: Sequence[str], new: Sequence[str], excess: int, outcome: Outco
         pan = box(0, 0, 132, 8) + box(0, 12, 10, 14)
         yield Shape(pan, "purple" if side < 0 else "green", x, y, key=f"{key} pan")
         yield from _phrases(text, x, y - 9, key)
-    yield from _readers(outcome)
+    if outcome in ("insulted", "flattered"):
+        yield from _readers(outcome)
+        return
+    yield Person("Ann", -_READER_X, 4, "stand", "worried")
+    yield Person("Librarian", _READER_X, 4, "point", "suspicious" if outcome else "calm", is_flipped=True)
+    if outcome == "mismatch":
+        yield Sign("Not yet!", _READER_X - 10, -112, "speech")
 
 
 def proofreading(old: Sequence[str], new: Sequence[str], outcome: Outcome) -> Iterator[Piece]:
@@ -188,5 +194,3 @@ def _readers(outcome: Outcome) -> Iterator[Piece]:
         case _:
             yield Person("Ann", -_READER_X, 4, "stand", "worried")
             yield Person(TUTOR, _READER_X, 4, "carry", "smug", is_flipped=True)
-            if outcome == "mismatch":
-                yield Sign("Not yet!", -_READER_X + 10, -112, "speech")
