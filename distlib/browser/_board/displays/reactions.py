@@ -97,7 +97,7 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
     "Right length, wrong essay": [("Ann", "“Truly”? It was politer before I edited it!")],
     "The tutor is not amused": [("Ann", "At least the insult arrived without a single typo.")],
     "The insult comes back": [("Ann", "I cut that! I remember enjoying it, and then cutting it.")],
-    "Saved in mid-move": [("Ann", "That took a second longer than usual. Is something wrong?")],
+    "Same checksum, top marks": [("Ann", "He must never know what the first draft said.")],
     "It arrived before it left": [("Auditor", "I don’t have a form for time travel.")],
     "Stranded on the Ferris wheel": [
         ("Ann", "Can anybody else hear barking?"),
@@ -151,7 +151,7 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
     "The guppy ate my homework": [("Ann", "My teacher didn’t even believe the one about the dog.")],
     "The laundered pony": [("Cat", "I only changed the envelope, officer.")],
     "Ann hands in the rude draft": [("Ann", "Perhaps he’ll stop before the bit about his beard.")],
-    "One essay, two opinions": [("Ann", "So do I get an A or a zero? Can I pick the server?")],
+    "One essay, two opinions": [("Ann", "So do I get an A+ or an F? Can I pick the server?")],
     "Deleted twice, back anyway": [("Ann", "Do I have to delete it from the air as well?")],
     "Back under a false name": [("Ann", "There’s a sequel?"), ("Ann", "I’m changing my name to Ann (1).")],
     "Bob queues behind Bob": [("Bob", "Whoever this Bob is, he’s taking his time.")],
