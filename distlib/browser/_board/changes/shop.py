@@ -127,7 +127,7 @@ class _Swapping(Story):
         if name == "shop":
             return Label(f"${shop.paid} taken", "good") if shop.paid else Label(f"Mia owes ${PRICES[shop.item]}")
         if name == "customer":
-            return Label("out riding", "good") if _shipped(world) == "bike" else Label("wants a bike", "wait")
+            return Label("out riding", "good") if _shipped(world) == "bike" else Label("wants a $2 bike", "wait")
         if _shipped(world):
             return Label("has shipped", "good")
         if node.expected:
@@ -219,8 +219,8 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             title="Keep a reminder",
             boast="Go on, crash my shop again. It leaves itself a reminder now.",
             last_word="We’ve also sent her a voucher, for the disappointment.",
-            rule="The shop retries “Ship #1” until it hears back. An empty shelf means “Sold out” and a refund.",
-            so_far="Mia is buying the last bike. To answer the shop, the warehouse looks at its shelf.",
+            rule="The shop saves a reminder to resend “Ship #1” until it hears back. “Sold out” means a refund.",
+            so_far="Mia is buying the last bike. The warehouse answers “Sold out” whenever its shelf is empty.",
             hint="Who could buy the last bike before a “Ship #1” arrives? The shop acts on the first answer it gets.",
             why=(
                 "One “Ship #1” took the last bike. For the duplicate, the warehouse checked its shelf, not its disk: "
@@ -243,8 +243,8 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             title="Swaps, not refunds",
             boast="No more refunds! If Mia has doubts, she can swap before she pays.",
             last_word="We got her whole order. Just not in that order.",
-            rule="The shop reports every swap. The warehouse counts them, so it never ships with one missing.",
-            so_far="Instead of refunds, the shop now lets Mia swap between a bike and a coffee.",
+            rule="The shop sends a message for each swap. The warehouse won’t ship until every message has arrived.",
+            so_far="Mia has a coffee in her basket. Until she pays, she can swap between it and a bike.",
             hint="Mia must pay for a coffee, but she can swap more than once. Which swap does the warehouse obey?",
             why=(
                 "Every swap arrived, but an older one came last and overwrote the newest. Counting messages catches "

@@ -83,7 +83,12 @@ def _confirms_in_vain(step: Happening) -> bool:
 
 def _why_not_forgotten(world: World) -> str:
     """Return why the shop can no longer forget to ask for the bike."""
-    return "The shop has already sent “Ship #1”. Interrupt its to-do list sooner." if _is_on_its_way(world) else ""
+    _, parcels = outbox.saved(world)
+    if parcels:
+        return "The shop has already sent “Ship #1”. Interrupt its to-do list sooner."
+    if _is_on_its_way(world):
+        return "The shop did ask, even if “Ship #1” gets lost. Crash it before it can ask."
+    return ""
 
 
 def _why_no_surprise(world: World) -> str:
@@ -137,7 +142,7 @@ class BikeShop(Story):
             headline="Paid for, never sent",
             why=(
                 "You crashed the shop just after it charged Mia. When she retried, it saw “#1 paid” and skipped "
-                "“Ship #1”. This is the dual-write problem: the order needed two disks, and reached only one."
+                "“Ship #1”. This is the dual-write problem: a crash can come between saving and sending."
             ),
             last_word="We remembered to take her money. I always put the important step first.",
             on_loss="Lost messages come in round 2. First, make the shop forget to ask for the bike.",
@@ -159,12 +164,13 @@ class BikeShop(Story):
             last_word="Our failures are delivered just as promptly as our successes.",
             rule="Mia’s phone says “Failed” if it times out before “Confirmed” arrives.",
             dead_end=_why_no_surprise,
+            flaw="Mia’s phone can time out while her order is merely slow, and the bike still comes.",
         ),
     )
     hint = "A free bike needs a machine that forgets order #1. Is there a moment when a crash would make one forget?"
     why = (
-        "The shop charges before it ships, so no bike is free. That’s a safety property: it rules out something bad, "
-        "but doesn’t promise that Mia’s bike will ever come."
+        "The shop charges Mia before it asks for the bike, so no bike is free. That’s a safety property: it rules out "
+        "something bad, but doesn’t promise that her bike will ever come."
     )
     triumph = "No free bikes"
     boast = "One, two, three. Even a computer can count that far."
@@ -308,7 +314,7 @@ class BikeShop(Story):
         """Say how Mia's order is going, and return a tone to match."""
         orders, parcels = outbox.saved(world)
         if self.is_abandoned(world):
-            return "The shop has $200. Mia has a long wait.", "wait"
+            return "The shop has $200. Mia has a long wait.", "calm"
         if not orders:
             return "Mia can’t wait for her new bike.", "good"
         if not _is_on_its_way(world):

@@ -55,6 +55,7 @@ class Depot(NamedTuple):
 _CASH, _COIN, _CUP = picture("dollar-banknote"), picture("coin"), picture("hot-beverage")
 _PHONE, _WEB, _ZZZ = picture("mobile-phone"), picture("spider-web"), picture("zzz")
 _HEART, _DIZZY = picture("red-heart"), picture("dizzy")
+_NEST, _BIRD = picture("nest-with-eggs"), picture("bird")
 _MIA, _SHOP, _WORKER, _SHELF = -178, -22, 104, 187
 _SMALL_CHANGE = 2  # dollars
 _SCREENS: dict[Screen, Look] = {"Ordering…": "plain", "Failed": "bad", "Confirmed": "good"}
@@ -77,7 +78,6 @@ _SHOPKEEPER: dict[Fate, tuple[Pose, Mood]] = {
 }
 _WHEELS = disc(-28, -18, 17) + disc(28, -18, 17)
 _FRAME = "M-28-18l16-24h32l-22 24zM-2-18l-12-30m-6 0h13M28-18l-10-34h9"
-_BEARD = "M-17-62q17 12 34 0q8 30-2 48q10 14 34 14q-30 12-50-6q-20-18-16-56z"
 
 
 def high_street(fate: Fate, shop: Counter, warehouse: Depot, screen: Screen = "") -> Iterator[Piece]:
@@ -177,10 +177,11 @@ def _mia(fate: Fate, screen: Screen) -> Iterator[Piece]:
             mood: Mood = "shocked" if screen == "Failed" else "happy" if fate == "shopping" else "calm"
             yield Person("Mia", _MIA, 4, "phone" if screen else "point", mood, _PHONE if screen else None)
         case "forgotten":
-            yield Prop(_WEB, _MIA - 18, -70, 90)
+            yield Prop(_WEB, _MIA - 30, -14, 64)
             yield Shape("M-26 4v-76M-26-24h56v28", "wood", _MIA, width=7)
-            yield Person("Mia", _MIA, 4, "sit", "happy")
-            yield Shape(_BEARD, "white", _MIA, 8, motion="sway")
+            yield Person("Mia", _MIA, 4, "sit", "worried")
+            yield Prop(_NEST, _MIA, -86, 50)
+            yield Prop(_BIRD, _MIA + 29, -92, 32, motion="bounce")
             yield Prop(_WEB, _MIA + 50, 4, 46)
             yield Sign("40 years later", _MIA + 4, -140, turn=-4)
         case "surprised":
