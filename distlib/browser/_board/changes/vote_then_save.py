@@ -348,8 +348,8 @@ _VOTE_THEN_SAVE = (
             "Rusty is BUSY with the mayor’s pizza, and won’t take a second job."
         ),
         why=(
-            "Your duplicate “Job done” was about the mayor’s pizza, but it freed Rusty from its next job. Databases "
-            "call a BUSY sign a lock, and only the job that took a lock may release it."
+            "Your duplicate “Job done” was about the mayor’s pizza, but it made Rusty FREE during another job. "
+            "Databases call a BUSY sign a lock, and only the job that took a lock may release it."
         ),
         hint="A crash can’t clear BUSY. Which message can, and could it arrive twice?",
         needs_resend=True,

@@ -81,7 +81,7 @@ class Horse(Story):
                 return Label(f"waiting for {_PARTNERS[name]}", "wait")
             return Label("has forgotten", "wait") if has_forgotten(name, world) else _STATUSES[state]
         if self.harm(world):
-            return Label("can’t bear to look", "bad")
+            return Label("can’t believe it", "bad")
         if state:
             return Label("has shouted “Go!”", "good") if state == tpc.COMMITTED else Label("has called it off")
         awaited = sorted(getattr(world.nodes[name], "missing", {}).get(TRANSFER, ()))
@@ -264,7 +264,7 @@ class _VoteThenSave(Horse):
         "Each robot says yes first, and then saves its promise. "
         "Asked “Still on?”, a robot with no saved promise assumes it never agreed, and pulls out."
     )
-    goal = "Start the parade with half a horse, or none."
+    goal = "Start the parade after half the horse pulls out."
     on_loss = "A lost message only makes a robot late. Sparky has to pull out for good."
     normal = "Both robots say yes, the mayor shouts “Go!”, and the village gets a whole horse."
     boast = "Two robots, one horse costume. Even a crash won’t stop this parade."

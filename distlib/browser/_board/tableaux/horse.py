@@ -51,6 +51,7 @@ _CUP, _QUESTION, _YES = picture("hot-beverage"), picture("red-question-mark"), p
 _GOAT, _PLUG, _BOOT, _CARROT = picture("goat"), picture("electric-plug"), picture("hiking-boot"), picture("carrot")
 _PIZZA, _SCOOTER, _DRUM = picture("pizza"), picture("motor-scooter"), picture("drum")
 _CONFETTI, _ROSETTE = picture("confetti-ball"), picture("rosette")
+_LOCKED, _UNLOCKED = picture("locked"), picture("unlocked")
 _FLAGS: tuple[Colour, ...] = ("red", "gold", "blue")
 _CLOUD = "".join(
     disc(*puff) for puff in ((-20, -24, 19), (20, -24, 19), (-11, -42, 19), (13, -42, 19), (0, -19, 19), (-40, 0, 4))
@@ -190,13 +191,15 @@ def _emblem(end: str, x: float, y: float, key: str, *, is_faint: bool = False) -
 
 
 def _disk(robot: Robot) -> Iterator[Piece]:
-    """Yield a floppy disk whose label shows the saved promise, and the BUSY sign that is saved with it."""
+    """Yield a floppy disk whose label shows the saved promise or else the lock, and the BUSY sign above it."""
     x = 204 * robot.side
     yield Shape("M-33 0v-68h56l10 10V0z", "blue", x)
     yield Shape(box(-2, -52, 32, 16, 1), "stone", x)
     yield Shape(box(0, -3, 54, 45, 2), "white", x)
     if robot.end:
         yield from _emblem(robot.end, x, -6, f"{robot.name}’s record")
+    elif robot.lock:
+        yield Prop(_UNLOCKED if robot.lock == "FREE" else _LOCKED, x, -6, 38, key="padlock", motion="shake")
     if robot.lock:
         is_long = " " in robot.lock
         yield Shape("M0-68v-60", "wood", x, width=6)
