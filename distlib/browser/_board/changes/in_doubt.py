@@ -248,11 +248,8 @@ _EVERYBODY_IN_DOUBT = (
     ),
     Change(
         title="Make it official",
-        rule="No more guessing: only the registrar can cancel. If Ann reads “It’s off”, she elopes with Dan.",
-        so_far=(
-            "Ann never got her “Do you?”, so wedding 1 is off. Bob can’t take a hint, and wants wedding 2. You can’t "
-            "lose messages."
-        ),
+        rule="Only the registrar can cancel. If Ann reads “It’s off” before “Married”, she elopes with Dan.",
+        so_far="Wedding 1 is off, but Ann hasn’t heard yet. Bob is asking for wedding 2. You can’t lose messages.",
         why=(
             "You delayed the “It’s off” from wedding 1 until Ann had said “I do” to wedding 2. The letter didn’t say "
             "which wedding it meant, so she married Dan too. That’s why every attempt needs its own transaction ID."

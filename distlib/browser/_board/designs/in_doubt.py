@@ -198,14 +198,14 @@ def _is_ann_released(world: World) -> bool:
 
 BLUEPRINTS = {
     "everybody in doubt": Blueprint(
-        goal="Marry both or neither, and never keep Ann waiting longer than you must.",
+        goal="Marry both or neither, and keep nobody waiting longer than you must.",
         premise="The registrar signs the register, then posts “Married”. Letters can be lost or late.",
         decisions=(
             Decision(
                 "silence",
                 "What does Bob do?",
                 (
-                    Option("deadline", "Give up after a year", "No letter takes that long, surely.", "timer"),
+                    Option("deadline", "Give up after a year", "Letters usually take two days.", "timer"),
                     Option("wait", "Wait for the registrar", "Even if she is down for years.", "pause"),
                 ),
                 (
