@@ -190,11 +190,14 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
 _WINDFALLS = {"$40 appeared", "$40 out of thin air"}
 _BLUNDERS = {"Off, on, and in custard"}  # the speaker is the culprit, and a shocked performer is drawn in custard
 _SCHEMERS = {"Mal", "Mia"}
-_SETBACKS = {"Paid for, never sent", "“Failed”, but delivered"}
+_SETBACKS = {"“Failed”, but delivered"}
+_LONG_WAITS = {"Paid for, never sent"}
 
 
 def _mood(speaker: str, headline: str, *, is_broken: bool) -> str:
     """Return the face that a speaker makes. Not everybody is sorry to see a protocol break."""
+    if headline in _LONG_WAITS:
+        return "worried"
     if speaker in _SCHEMERS and headline not in _SETBACKS:
         return "smug" if is_broken else "suspicious"
     if headline in _BLUNDERS:
