@@ -50,12 +50,12 @@ def _is_one_short(phone: Any, sender: str = "bob") -> bool:
 class _Counting(WithoutCat):
     """Shows the count on each acknowledgement, and follows Ann as she counts Bob's texts."""
 
-    goal = "Split Ann and Bob up again."
-    headline = "One text, counted twice"
-    gag = "parrot"
+    goal = "Bury Ann in sushi while Bob has pizza."
+    headline = "Ann is buried in sushi"
+    gag = "avalanche"
     regrets: ClassVar = {
-        "ann": ("“But I counted!”", Entry("Sushi for two, all hers", shade=2, symbol="sushi")),
         "bob": ("“I said it once!”", Entry("Talking to his pizza", shade=1, symbol="pizza")),
+        "ann": ("“I counted two!”", Entry("Sushi for two, all hers", shade=2, symbol="sushi")),
     }
 
     def text_from(self, sender: str, phone: Any) -> Entry:
@@ -113,7 +113,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             star=2,
             display=_Counting(),
             arguments={"nodes": group(_CountingFriend, RACE), "messages": "set"},
-            so_far="Once again, Bob has texted “Pizza”, and Cat has texted “Sushi”.",
+            so_far="The same two texts are in flight. Tonight’s special is Mount Sushi, for two.",
         ),
         NUMBERING,
     )

@@ -10,9 +10,10 @@ from distlib.browser._board.changes.change import Change
 from distlib.browser._board.display import Entry, Happening, Label, Stake
 from distlib.browser._board.displays.chat import WithoutCat, dinner_of, has_seen
 from distlib.browser._board.tableaux.chat import Diner
-from distlib.consistency.broadcast.ordering import LamportMember
+from distlib.consistency.broadcast.ordering import Ack, LamportMember
+from distlib.consistency.broadcast.protocol import Post
 from distlib.consistency.broadcast.runs import RACE, group
-from distlib.node import CancelTimer, Effects, Map, Message, Send, SetTimer, Step, World
+from distlib.node import Effects, Map, Message, Send, SetTimer, Step, World
 
 RESTART = "restart"
 _SEND = "send"
@@ -78,28 +79,26 @@ class NumberingFriend(Friend):
 
 @dataclass(frozen=True)
 class _SlowTypist(NumberingFriend):
-    """A group member. Bob delays his post until a timer fires or he has to acknowledge Cat's."""
+    """A group member. Bob sends each of his texts only when a timer fires, and stays until he has sent them all."""
 
-    draft: tuple[Any, ...] = ()  # the script, until it is sent
+    texts_sent: int = 0  # unlike the phone's count, this survives a restart
 
-    def on_start(self, saved: tuple[str, ...] | None) -> Step[Self]:
-        if self.name != "bob":
-            return super().on_start(saved)
-        node, effects = super(_SlowTypist, replace(self, script=(), draft=self.script)).on_start(saved)
-        return node, (*effects, SetTimer(_SEND, (1, 1)))
+    def to_others(self, message: Message) -> Effects:
+        return (SetTimer(_SEND, (1, 1)),) if self.name == "bob" else super().to_others(message)
+
+    def is_typing(self) -> bool:
+        """Return whether this is Bob, and he has yet to send or acknowledge a post that he holds."""
+        return self.name == "bob" and self.texts_sent < len(self.held)
+
+    def is_ready(self, post: Post) -> bool:
+        return not self.is_typing() and super().is_ready(post)
 
     def on_timer(self, timer: Hashable) -> Step[Self]:
         if timer != _SEND:
             return super().on_timer(timer)
-        node, effects = replace(self, script=self.draft, draft=()).advance()
-        return node.counting(effects), effects
-
-    def on_message(self, source: str, message: Any) -> Step[Self]:
-        if not self.draft or source != "cat":
-            return super().on_message(source, message)
-        node, post = self.on_timer(_SEND)
-        node, reply = node.on_message(source, message)
-        return node, (CancelTimer(_SEND), *post, *reply)
+        text = super().to_others(Ack(self.clock) if self.texts_sent else self.held[0])
+        node, effects = replace(self.counting(text), texts_sent=self.texts_sent + 1).advance()
+        return node, (*text, *effects, SetTimer(_SEND, (1, 1))) if node.is_typing() else (*text, *effects)
 
 
 class Numbers(WithoutCat):
@@ -154,40 +153,51 @@ def _gap(phone: Any) -> int:
 class _Updating(Numbers):
     """Shows the numbers foiling the earlier attacks, and what an update does to them."""
 
-    goal = "Split Ann and Bob up once more."
-    headline = "Twelve new emoji, no Ann"
-    gag = "emoji"
+    goal = "Make Bob propose while Ann is out for sushi."
+    headline = "Bob is engaged to a teddy"
+    gag = "proposal"
     regrets: ClassVar = {
-        "ann": ("“But it was #1!”", Entry("Sushi for two, again", shade=2, symbol="sushi")),
-        "bob": ("“So was mine!”", Entry("Trying out his new emoji", shade=1, symbol="phone")),
+        "bob": ("“But I sent #1!”", Entry("Proposing to a teddy", shade=1, symbol="pizza")),
+        "ann": ("“And I read #1!”", Entry("Sushi for one", shade=2, symbol="sushi")),
     }
 
+    def diner(self, name: str, phone: Any) -> Diner:
+        diner = super().diner(name, phone)
+        return diner._replace(has_restarted=phone.last_sent < phone.texts_sent)
+
     def action(self, name: str, timer: Hashable, world: World) -> str:
+        phone: Any = world.nodes[name]
         if timer == _SEND:
-            return "Text “Pizza”"
-        return "" if dinner_of(world.nodes[name]) else super().action(name, timer, world)
+            return "Reply “Got it”" if phone.texts_sent else "Text “Pizza”"
+        return "" if dinner_of(phone) else super().action(name, timer, world)
 
     def other_dead_end(self, world: World) -> str:
-        if has_seen(world.nodes["bob"], "cat"):
+        bob: Any = world.nodes["bob"]
+        if not bob.texts_sent:
+            return "The update came before Bob had used a number, so it changed nothing."
+        if bob.last_sent > 1:
             return "Bob’s “Got it” went out as #2, so Ann will wait for his #1."
-        return "The update came before Bob had used a number, so it changed nothing."
+        return super().other_dead_end(world)
 
     def pauses(self, step: Happening) -> bool:
         return False
 
     def explain(self, step: Happening) -> str:
         old: Any = step.before.nodes[step.name]
-        new = step.after.nodes[step.name]
+        new: Any = step.after.nodes[step.name]
         if step.subject == _SEND:
-            return "Bob’s “Pizza” goes out as #1."
+            number = old.last_sent + 1
+            sent = f"Bob’s “Got it” goes out as #{number}." if old.texts_sent else "Bob’s “Pizza” goes out as #1."
+            return f"{sent} Off he goes, with the ring." if dinner_of(new) else sent
         if step.subject == RESTART:
-            if old.draft:
-                return "Bob’s phone restarts with 12 new emoji. It hasn’t texted yet, so it’s still on #1."
-            news = "Bob’s phone restarts with 12 new emoji, and counts from #1 again."
-            return f"{news} But “Got it” has already gone out as #2." if has_seen(old, "cat") else news
-        if old.draft and step.source == "cat":
-            reply = "Sushi? Bob quickly texts “#1 Pizza”, then “#2 Got it”."
-            return f"{reply} Off he goes." if dinner_of(new) else reply
+            if not old.texts_sent:
+                return "Bob’s phone restarts with new emoji. It hasn’t texted yet, so it’s still on #1."
+            news = "Bob’s phone restarts with new emoji, and counts from #1 again."
+            return f"{news} But “Got it” has already gone out as #2." if old.last_sent > 1 else news
+        if step.name == "bob" and not step.is_ignored and new.is_typing():
+            if not old.texts_sent:
+                return "He still has to text “Pizza” before he replies to anything."
+            return "He won’t leave until he has replied to “Sushi”."
         number = step.subject.number
         if number < old.expected(step.source):
             return (
@@ -210,7 +220,7 @@ class _Updating(Numbers):
 NUMBERING = Change(
     title="Number the texts",
     rule="Each phone numbers its texts. Friends read them in that order, and skip repeats.",
-    so_far="Bob is still typing “Pizza”. His phone needs to restart to install an update.",
+    so_far="Bob plans to propose over pizza, but hasn’t texted yet. His phone wants to restart for an update.",
     hint="Watch the next number on Bob’s phone. Could “Got it” look like his first text?",
     why=(
         "You restarted Bob’s phone between his two texts, so both were #1. Ann read “Got it”, and saw no gap where "

@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Sequence
+from collections.abc import Hashable
 from dataclasses import dataclass, replace
 from typing import Any, Self
 
 from distlib.browser._board.changes.chat_numbers import RESTART, Numbered, NumberingFriend, Numbers
 from distlib.browser._board.changes.script import Move
 from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option, Panel
-from distlib.browser._board.display import Entry, Label, Stake
+from distlib.browser._board.display import Label, Stake
 from distlib.browser._board.displays.chat import dinner_of
 from distlib.browser._board.tableaux.chat import Diner
 from distlib.consistency.broadcast.runs import RACE, group
@@ -98,11 +98,6 @@ class _Designs(Numbers):
     headline = "Ann eats alone"
     gag = "snail"
     triumph = "Same texts, same table"
-
-    def entries(self, name: str, world: World) -> Sequence[Entry]:
-        if name == "cat" and _have_met(world):
-            return [Entry("They’ll save her a slice", shade=1, symbol="pizza")]
-        return super().entries(name, world)
 
     def status(self, name: str, world: World) -> Label:
         if name == "bob" and getattr(world.nodes[name], "is_asking", False):

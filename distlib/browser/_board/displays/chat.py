@@ -125,7 +125,11 @@ class Chat(Story):
             author = _favourite(phone)
             table = [_picture(author, _RESTAURANTS[author])]
             return [*table, _STOOD_UP] if self.is_alone(dinner, world) else table
-        return [self.text_from(sender, phone) for sender in phone.others]
+        texts = [self.text_from(sender, phone) for sender in phone.others]
+        if texts == [_waiting_for(sender.title()) for sender in phone.others]:
+            first, second = _awaited(phone)
+            return [_waiting_for(f"{first} and {second}")]
+        return texts
 
     def text_from(self, sender: str, phone: Any) -> Entry:
         """Return the box that shows what a phone has heard from one friend."""
@@ -133,11 +137,11 @@ class Chat(Story):
             return _picture(sender, f"{sender.title()}: {DISHES[sender]}")
         if sender in phone.heard:
             return Entry(f"{sender.title()}: Got it", symbol="check")
-        return Entry(f"Waiting for {sender.title()}", is_firm=False, symbol="phone")
+        return _waiting_for(sender.title())
 
     def tableau(self, world: World) -> Iterable[Piece]:
         bob, ann = (self.diner(name, world.nodes[name]) for name in ("bob", "ann"))
-        return evening_out(bob, ann, self.gag if self.harm(world) else "")
+        return evening_out(bob, ann, self.gag, have_split=bool(self.harm(world)))
 
     def diner(self, name: str, phone: Any) -> Diner:
         """Return a friend's part in the tableau."""
@@ -220,7 +224,7 @@ def _outlook(world: World) -> tuple[str, str]:
     if len(pizza) == len(world.nodes):
         return "Pizza for three. Nobody eats alone this time.", "good"
     if has_seen(world.nodes["ann"], "bob"):
-        return "Ann has seen “Pizza”, so sushi can’t win.", "good"
+        return "Ann has seen “Pizza”, so sushi can’t win.", "wait"
     if pizza:
         return f"{pizza[0]} is at the pizzeria. Will Ann follow?", "good"
     if has_seen(world.nodes["ann"], "cat"):
@@ -254,6 +258,10 @@ def _explain_leaving(step: Happening) -> str:
 def _picture(author: str, text: str) -> Entry:
     """Return a box with a picture of the dish that a friend suggested."""
     return Entry(text, shade=_SHADES[author], symbol=DISHES[author].lower())
+
+
+def _waiting_for(friends: str) -> Entry:
+    return Entry(f"Waiting for {friends}", is_firm=False, symbol="phone")
 
 
 def _on_screen(sender: str, phone: Any) -> Text:
@@ -297,6 +305,7 @@ class WithoutCat(Chat):
     """Leaves dinner to Ann and Bob, which keeps at most three texts in flight."""
 
     offline = "cat"
+    offstage = ("cat",)
 
 
 DISPLAYS: dict[str, Display] = {"everyone has acknowledged": WithoutCat()}

@@ -9,7 +9,6 @@ from distlib.browser._board.tableaux.pieces import (
     Colour,
     Mood,
     Person,
-    Picture,
     Piece,
     Prop,
     Shape,
@@ -20,34 +19,21 @@ from distlib.browser._board.tableaux.pieces import (
 )
 
 Text: TypeAlias = Literal["", "Pizza", "Sushi", "Got it", "Got it twice", "on hold"]
-Gag: TypeAlias = Literal["", "stood up", "parrot", "emoji", "snail"]
+Gag: TypeAlias = Literal["", "stood up", "snail", "avalanche", "proposal"]
 
 _FOOD = {"Pizza": picture("pizza"), "Sushi": picture("sushi")}
 _TICK, _HOURGLASS, _CANDLE = picture("check-mark-button"), picture("hourglass-not-done"), picture("candle")
 _HEART, _HEARTBREAK = picture("red-heart"), picture("broken-heart")
-_TEDDY, _OCTOPUS, _PARROT, _SNAIL = picture("teddy-bear"), picture("octopus"), picture("parrot"), picture("snail")
-_NEW_EMOJI: Mapping[Picture, tuple[float, float]] = {
-    picture("unicorn"): (-42, -128),
-    picture("zany-face"): (-76, -126),
-    picture("pile-of-poo"): (-8, -128),
-    picture("alien"): (-110, -120),
-    picture("clown-face"): (26, -130),
-    picture("ghost"): (-122, -82),
-    picture("flamingo"): (60, -130),
-    picture("t-rex"): (-118, 6),
-    picture("robot"): (-112, -40),
-    picture("partying-face"): (-166, -52),
-    picture("sloth"): (96, -126),
-    picture("cowboy-hat-face"): (-146, -112),
-}
-"""Where each emoji lands when Bob's phone overflows."""
+_TEDDY, _OCTOPUS, _SNAIL = picture("teddy-bear"), picture("octopus"), picture("snail")
+_RING, _VIOLIN = picture("ring"), picture("violin")
+_NEW_EMOJI = (picture("unicorn"), picture("zany-face"), picture("pile-of-poo"))
 
 _SIDES = {"Bob": -1, "Ann": 1, "Pizza": -1, "Sushi": 1}
 _CASES: dict[str, Colour] = {"Bob": "green", "Ann": "blue"}
-_RESTAURANT, _FAR_SEAT, _NEAR_SEAT, _KERB = 190, 212, 164, 32
-_PHONE_IN_USE, _PHONE_LEFT_BEHIND = 104, 47
-_STRIPES = "".join(box(x, -104, 16, 22, 6) for x in (-48, -16, 16, 48))
-_CHECKS = "".join(box(x * 12 - 42, -8 - 12 * (x % 2), 12, 12, 1) for x in range(8))
+_RESTAURANT, _FAR_SEAT, _NEAR_SEAT, _KERB = 188, 208, 168, 29
+_PHONE_IN_USE, _PHONE_LEFT_BEHIND = 100, 47
+_STRIPES = "".join(box(x, -104, 12, 22, 6) for x in (-36, -12, 12, 36))
+_CHECKS = "".join(box(x * 11 - 33, -8 - 11 * (x % 2), 11, 11, 1) for x in range(7))
 
 
 class Diner(NamedTuple):
@@ -63,50 +49,71 @@ class Diner(NamedTuple):
     has_restarted: bool = False
 
 
-def evening_out(bob: Diner, ann: Diner, gag: Gag) -> Iterator[Piece]:
-    """Yield the street. There is a `gag` once the friends have split up."""
-    have_met = bob.has_left and ann.has_left and not gag
+def evening_out(bob: Diner, ann: Diner, gag: Gag, *, have_split: bool) -> Iterator[Piece]:
+    """Yield the scene, which sets the `gag` up until the friends have split up, and then plays it."""
+    if have_split and gag == "avalanche":
+        return _sushi_avalanche()
+    if have_split and gag == "proposal":
+        return _proposal()
+    return _street(bob, ann, gag, have_split=have_split)
+
+
+def _street(bob: Diner, ann: Diner, gag: Gag, *, have_split: bool) -> Iterator[Piece]:
+    ending: Gag = gag if have_split else ""
+    have_met = bob.has_left and ann.has_left and not have_split
     yield from _restaurants()
     for diner in (bob, ann):
         yield from _phone(diner)
     for diner in (bob, ann):
-        yield from _dining(diner, gag, have_met=have_met) if diner.has_left else _waiting(diner)
-    if gag:
-        yield Prop(_OCTOPUS, _NEAR_SEAT - 4, -30, 56, motion="sway")
-    if gag and gag != "emoji":
-        yield Prop(_TEDDY, 4 - _NEAR_SEAT, -26, 56, motion="sway")
+        yield from _dining(diner, ending, have_met=have_met) if diner.has_left else _waiting(diner)
+    if have_split:
+        yield Prop(_OCTOPUS, _NEAR_SEAT - 4, -30, 52, motion="sway")
+        yield Prop(_TEDDY, 4 - _NEAR_SEAT, -26, 52, motion="sway")
     for dish in _FOOD:
-        yield from _table(dish, is_served=any(diner.has_left and diner.wants == dish for diner in (bob, ann)))
+        is_served = any(diner.has_left and diner.wants == dish for diner in (bob, ann))
+        yield from _table(dish, gag, is_served=is_served)
     if have_met:
-        yield Prop(_HEART, -122, -88, 52, turn=12, motion="bounce")
-    yield from _gag(gag)
-    if bob.has_restarted and not gag:
-        for emoji, offset in zip(_NEW_EMOJI, (0, -28, 28), strict=False):
+        yield Prop(_RING if gag == "proposal" else _HEART, -118, -88, 52, turn=12, motion="bounce")
+    yield from _gag(ending)
+    if bob.has_restarted and not have_split:
+        for emoji, offset in zip(_NEW_EMOJI, (0, -28, 28), strict=True):
             yield Prop(emoji, _phone_position(bob) + offset, -128, 30, turn=offset / 2, motion="bounce")
 
 
 def _restaurants() -> Iterator[Piece]:
-    yield Shape(box(0, 0, 112, 126), "sand", -_RESTAURANT)
-    yield Shape(box(0, -104, 112, 22, 6), "white", -_RESTAURANT)
+    yield Shape(box(0, 0, 82, 126), "sand", -_RESTAURANT)
+    yield Shape(box(0, -104, 84, 22, 6), "white", -_RESTAURANT)
     yield Shape(_STRIPES, "red", -_RESTAURANT)
-    yield Shape(box(0, 0, 108, 120), "wood", _RESTAURANT)
-    yield Shape(box(0, 0, 94, 104), "sand", _RESTAURANT)
-    yield Shape("M-66-114q16-2 22-16h88q6 14 22 16l-6 8h-120z", "black", _RESTAURANT)
+    yield Shape(box(0, 0, 82, 120), "wood", _RESTAURANT)
+    yield Shape(box(0, 0, 70, 104), "sand", _RESTAURANT)
+    yield Shape("M-45-114q10-2 13-16h64q3 14 13 16l-4 8h-82z", "black", _RESTAURANT)
     for dish, food in _FOOD.items():
-        yield Shape(box(0, -124, 66, 45, 6), "green" if dish == "Pizza" else "black", _RESTAURANT * _SIDES[dish])
+        yield Shape(box(0, -124, 58, 45, 6), "green" if dish == "Pizza" else "black", _RESTAURANT * _SIDES[dish])
         yield Prop(food, _RESTAURANT * _SIDES[dish], -126, 40, key=f"{dish} sign")
 
 
-def _table(dish: str, *, is_served: bool) -> Iterator[Piece]:
+def _table(dish: str, gag: Gag, *, is_served: bool) -> Iterator[Piece]:
     """Yield a table whose cloth hides the legs of a friend who has walked up to it."""
     side = _SIDES[dish]
     x = _RESTAURANT * side
-    yield Shape(box(0, 4, 100, 40, 6), "white", x)
-    yield Shape(_CHECKS if dish == "Pizza" else box(0, -8, 100, 12, 1), "red" if dish == "Pizza" else "black", x)
-    if is_served:
+    yield Shape(box(0, 4, 82, 40, 6), "white", x)
+    yield Shape(_CHECKS if dish == "Pizza" else box(0, -8, 82, 12, 1), "red" if dish == "Pizza" else "black", x)
+    if gag == "avalanche" and dish == "Sushi":
+        yield from _mountain(x - 12 * is_served, -30, rows=2 if is_served else 3, size=28)
+    elif is_served:
         yield Prop(_FOOD[dish], x - 2 * side, -22, 36, key=f"{dish} for dinner", motion="bounce")
+    elif gag == "proposal" and dish == "Pizza":
+        yield Prop(_RING, x, -34, 52)
     else:
         yield Prop(_CANDLE, x, -32, 32, key=f"{dish} candle")
+
+
+def _mountain(x: float, y: float, rows: int, size: float) -> Iterator[Piece]:
+    """Yield a pyramid of sushi."""
+    for row in range(rows):
+        for place in range(rows - row):
+            across = (place - (rows - row - 1) / 2) * size * 0.85
+            yield Prop(_FOOD["Sushi"], x + across, y - row * size * 0.6, size, key=f"sushi {row} {place}")
 
 
 def _phone_position(diner: Diner) -> float:
@@ -160,23 +167,60 @@ def _dining(diner: Diner, gag: Gag, *, have_met: bool) -> Iterator[Piece]:
     mood: Mood = "happy" if not gag else "shocked" if side > 0 else "worried"
     yield Person(diner.name, x, 2, "cheer" if have_met else "walk", mood, scale=0.92, is_flipped=x > -_RESTAURANT)
     if gag == "stood up":
-        yield Sign("Ann?" if side < 0 else "…Bob?", 205 * side, -102, "speech")
+        yield Sign("Ann?" if side < 0 else "…Bob?", 196 * side, -102, "speech")
     elif not gag and not have_met:
-        yield Sign("Two, please!", 184 * side, -102, "speech", key=f"{diner.name} says")
+        yield Sign("Two, please!", 172 * side, -102, "speech", key=f"{diner.name} says")
 
 
 def _gag(gag: Gag) -> Iterator[Piece]:
     match gag:
         case "stood up":
             yield Prop(_HEARTBREAK, 0, -118, 54, motion="shake")
-        case "parrot":
-            yield Prop(_PARROT, 122, -66, 70, motion="bounce")
-            yield Sign("Got it! Got it!", 66, -134, "speech", 20, motion="shake")
-            yield from (Prop(_FOOD["Sushi"], 116, 6 - 25 * level, 40, key="pile") for level in range(3))
-        case "emoji":
-            for emoji, (x, y) in _NEW_EMOJI.items():
-                yield Prop(emoji, x, y, 40, turn=x % 30 - 15, motion="bounce")
         case "snail":
             yield Prop(_SNAIL, -28, -126, 48, is_flipped=True)
             yield Prop(_FOOD["Pizza"], -58, -132, 34, turn=-20, key="late pizza")
             yield Sign("Coming, Ann!", 56, -136, "plain")
+
+
+def _sushi_avalanche() -> Iterator[Piece]:
+    """Yield the inside of the sushi bar, where Ann is up to her neck in her order."""
+    yield Shape(box(0, 6, 460, 166, 8), "wood", key="sushi bar")
+    yield Shape(box(0, -6, 440, 144), "sand", key="sushi bar: wall")
+    yield from _window(-166, "Bob", "Pizza")
+    yield Person("Ann", 10, -12, "cheer", "shocked", scale=1.3, motion="shake")
+    for row, count in enumerate((7, 5, 3)):
+        for place in range(count):
+            x, tilt = 10 + (place - count // 2) * 40, (place * 17 + row * 11) % 40 - 20
+            yield Prop(_FOOD["Sushi"], x, 8 - 25 * row, 50, turn=tilt, key=f"sushi {row} {place}", motion="bounce")
+    yield Prop(_FOOD["Sushi"], 12, -138, 36, turn=10, key="sushi hat", motion="bounce")
+    yield Shape(box(0, 6, 70, 50), "black", 188, key="counter")
+    yield Prop(_OCTOPUS, 186, -38, 76, motion="sway")
+    yield Prop(_FOOD["Sushi"], 138, -62, 36, turn=-35, key="more sushi", motion="shake")
+    yield Sign("That’s the starter!", 144, -116, "speech")
+
+
+def _proposal() -> Iterator[Piece]:
+    """Yield the inside of the pizzeria, where Bob offers the ring to the bear in Ann's chair."""
+    yield Shape(box(0, 6, 460, 166, 8), "red", key="pizzeria")
+    yield Shape(box(0, -6, 440, 144), "pink", key="pizzeria: wall")
+    yield from _window(166, "Ann", "Sushi")
+    yield Prop(_VIOLIN, -194, 0, 64, turn=-20, motion="sway")
+    yield Person("Bob", -126, 4, "point", "sheepish", scale=1.15)
+    yield Prop(_RING, -68, -54, 46, motion="bounce")
+    yield Sign("Marry me?", -126, -128, "speech")
+    yield Shape(box(28, 4, 8, 104) + box(0, -34, 64, 8) + box(-26, 4, 8, 40), "wood", 66, key="chair")
+    yield Prop(_TEDDY, 56, -38, 82, motion="sway")
+    yield Sign("Yes!", 56, -122, "speech")
+    yield Shape(box(0, 4, 82, 44, 6), "white", -14, key="table")
+    yield Shape(_CHECKS, "red", -14, key="table: checks")
+    yield Prop(_FOOD["Pizza"], -12, -34, 40, key="Pizza for dinner")
+    yield Prop(_HEART, -10, -96, 40, turn=12, motion="bounce")
+
+
+def _window(x: float, friend: str, dish: str) -> Iterator[Piece]:
+    """Yield a window with a view of the friend at the other restaurant."""
+    yield Shape(box(0, -52, 92, 90), "white", x, key="window")
+    yield Shape(box(0, -58, 80, 78), "water", x, key="window: glass")
+    yield Person(friend, x - 10, -54, "stand", "worried", scale=0.68)
+    yield Shape(box(0, -48, 100, 18), "white", x, key="window: sill")
+    yield Prop(_FOOD[dish], x + 24, -62, 32, key=f"{dish} for dinner")
