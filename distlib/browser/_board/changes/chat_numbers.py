@@ -173,11 +173,9 @@ class _Updating(Numbers):
 
     def other_dead_end(self, world: World) -> str:
         bob: Any = world.nodes["bob"]
-        if not bob.texts_sent:
-            return "The update came before Bob had used a number, so it changed nothing."
-        if bob.last_sent > 1:
+        if bob.texts_sent > 1:
             return "Bob’s “Got it” went out as #2, so Ann will wait for his #1."
-        return super().other_dead_end(world)
+        return "The update came before Bob had used a number, so it changed nothing."
 
     def pauses(self, step: Happening) -> bool:
         return False
@@ -196,7 +194,7 @@ class _Updating(Numbers):
             return f"{news} But “Got it” has already gone out as #2." if old.last_sent > 1 else news
         if step.name == "bob" and not step.is_ignored and new.is_typing():
             if not old.texts_sent:
-                return "He still has to text “Pizza” before he replies to anything."
+                return "He won’t leave until he has texted “Pizza”."
             return "He won’t leave until he has replied to “Sushi”."
         number = step.subject.number
         if number < old.expected(step.source):

@@ -25,7 +25,7 @@ _FOOD = {"Pizza": picture("pizza"), "Sushi": picture("sushi")}
 _TICK, _HOURGLASS, _CANDLE = picture("check-mark-button"), picture("hourglass-not-done"), picture("candle")
 _HEART, _HEARTBREAK = picture("red-heart"), picture("broken-heart")
 _TEDDY, _OCTOPUS, _SNAIL = picture("teddy-bear"), picture("octopus"), picture("snail")
-_RING, _VIOLIN = picture("ring"), picture("violin")
+_RING = picture("ring")
 _NEW_EMOJI = (picture("unicorn"), picture("zany-face"), picture("pile-of-poo"))
 
 _SIDES = {"Bob": -1, "Ann": 1, "Pizza": -1, "Sushi": 1}
@@ -204,7 +204,6 @@ def _proposal() -> Iterator[Piece]:
     yield Shape(box(0, 6, 460, 166, 8), "red", key="pizzeria")
     yield Shape(box(0, -6, 440, 144), "pink", key="pizzeria: wall")
     yield from _window(166, "Ann", "Sushi")
-    yield Prop(_VIOLIN, -194, 0, 64, turn=-20, motion="sway")
     yield Person("Bob", -126, 4, "point", "sheepish", scale=1.15)
     yield Prop(_RING, -68, -54, 46, motion="bounce")
     yield Sign("Marry me?", -126, -128, "speech")
