@@ -131,7 +131,7 @@ class _Designs(Numbers):
             fault = "Bob’s “Pizza” and “Got it” were both #1." if is_reused else "Ann skipped #1, which was “Pizza”."
             return stake._replace(note=fault)
         if _have_met(world):
-            return stake._replace(note="Ann and Bob are at the same table.")
+            return stake._replace(note="Ann and Bob are at the same table.", tone="good")
         return stake
 
 
