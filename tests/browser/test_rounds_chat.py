@@ -8,7 +8,7 @@ from tests.browser.moves import note_and_win
 
 NAME = "everyone has acknowledged"
 NUMBERING = CHANGES[NAME][1]
-PIZZA, RESTART, BOB_REPLIES = "timer bob send", "timer bob restart", "deliver cat>bob"
+SEND, RESTART, BOB_HAS_SUSHI = "timer bob send", "timer bob restart", "deliver cat>bob"
 ANN_HAS_SUSHI = ("deliver cat>ann", "deliver ann>bob")
 REPLY = "deliver bob>ann Numbered(number {}, content Ack"
 
@@ -26,15 +26,16 @@ def test_the_update_alone_does_not_beat_numbered_texts():
 
 
 def test_the_board_says_why_the_earlier_attacks_fail_against_numbered_texts():
-    overtaking = (PIZZA, *ANN_HAS_SUSHI, BOB_REPLIES, REPLY.format(2))
+    overtaking = (SEND, *ANN_HAS_SUSHI, BOB_HAS_SUSHI, SEND, REPLY.format(2))
     assert "Overtaking won’t work" in after(*overtaking)[0]
     assert "Resending won’t work" in after(*overtaking, REPLY.format(2))[0]
 
 
 def test_restarting_bobs_phone_splits_the_friends_only_if_it_comes_between_his_two_texts():
-    assert after(PIZZA, RESTART, *ANN_HAS_SUSHI, BOB_REPLIES, REPLY.format(1))[1]["harm"] == "Twelve new emoji, no Ann"
-    assert not after(RESTART, PIZZA, *ANN_HAS_SUSHI, BOB_REPLIES, REPLY.format(2))[1]
-    assert not after(BOB_REPLIES, RESTART, *ANN_HAS_SUSHI, REPLY.format(2))[1]
+    start = (BOB_HAS_SUSHI, *ANN_HAS_SUSHI)
+    assert after(*start, SEND, RESTART, SEND, REPLY.format(1))[1]["harm"] == "Bob is engaged to a teddy"
+    assert not after(*start, RESTART, SEND, SEND, REPLY.format(2))[1]
+    assert not after(BOB_HAS_SUSHI, SEND, SEND, RESTART, *ANN_HAS_SUSHI, REPLY.format(2))[1]
 
 
 def test_a_broken_design_is_diagnosed_by_its_own_fault():
@@ -53,4 +54,4 @@ def test_only_a_duplicate_of_bobs_reply_fools_anns_count():
     note, won = note_and_win(board, *old_trick, sushi)
     assert "separately" in note
     assert not won
-    assert note_and_win(board, *old_trick, reply)[1]["harm"] == "One text, counted twice"
+    assert note_and_win(board, *old_trick, reply)[1]["harm"] == "Ann is buried in sushi"
