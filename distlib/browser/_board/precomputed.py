@@ -59,7 +59,7 @@ def _scenes(board: Board, most: int) -> list[Json] | None:
                 positions.append(following)
             scene["next"].append(numbers[following])
         scenes.append(scene)
-    _add_distances(scenes)
+    _add_distances(scenes, board.display.offstage)
     if scenes[0]["distance"] is None:
         for scene, (state, _, _) in zip(scenes, positions, strict=True):
             scene["recovery"] = board._recovering_step(state)
@@ -125,13 +125,19 @@ def steps_in(scene: Json) -> Iterator[str]:
     return (event["step"] for event in events_in(scene) if "step" in event)
 
 
-def _add_distances(scenes: Sequence[Json]) -> None:
-    """Give each scene its distance to a win, by a breadth-first search backwards from the wins."""
+def _add_distances(scenes: Sequence[Json], offstage: Sequence[str]) -> None:
+    """Give each scene its distance to a win, by a breadth-first search backwards from the wins.
+
+    The search skips deliveries to the nodes that are `offstage`, because the player can't make them.
+    """
     before = defaultdict(list)
     for number, scene in enumerate(scenes):
         scene["distance"] = 0 if scene["won"] else None
-        for following in scene["next"]:
-            before[following].append(number)
+        unplayable = [move for move in scene["moves"] if move["kind"] == "deliver" and move["node"] in offstage]
+        skipped = {*steps_in({"moves": unplayable})}
+        for step, following in zip(steps_in(scene), scene["next"], strict=True):
+            if step not in skipped:
+                before[following].append(number)
     waiting = deque(number for number, scene in enumerate(scenes) if scene["won"])
     while waiting:
         number = waiting.popleft()
