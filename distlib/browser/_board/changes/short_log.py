@@ -21,7 +21,7 @@ from distlib.browser._board.displays.trip_state import (
     has_only_a_bed,
     paid_for,
 )
-from distlib.browser._board.tableaux.trip import Agent, Place, Yes
+from distlib.browser._board.tableaux.trip import Agent, Place
 from distlib.node import CancelTimer, Map, Message, Save, Send, SetTimer, Step, World
 from distlib.puzzles import tpc as chapter
 
@@ -213,25 +213,19 @@ class Numbered(Trip):
         """Return the state of each of a company's bookings."""
         return ", ".join(f"{self.tag(each)} {_SHORT_STATES[state]}" for each, state in bookings(name, world).items())
 
-    def in_memory(self, world: World) -> str:
+    def in_memory(self, agent: Any) -> str:
         """Return the requests for which the agent is still collecting votes."""
-        waiting = ", ".join(map(self.tag, sorted(getattr(world.nodes[AGENT], "missing", ()))))
+        waiting = ", ".join(map(self.tag, sorted(agent.missing)))
         return f"deciding {waiting}" if waiting else ""
 
     def agent(self, world: World) -> Agent:
         """Return an agent that thinks of request numbers rather than of votes."""
         waiting = sorted(getattr(world.nodes[AGENT], "missing", ()))
-        return (
-            super().agent(world)._replace(thought=" ".join(f"{self.tag(each)}?" for each in waiting), has_slots=False)
-        )
+        return super().agent(world)._replace(thought=" ".join(f"{self.tag(each)}?" for each in waiting), yeses=())
 
     def places(self, name: str, world: World) -> Sequence[Place]:
         """Return a seat or a room for each of a company's bookings."""
         return [Place(USES[state], self.tag(each)) for each, state in bookings(name, world).items()] or [Place("free")]
-
-    def yeses(self, world: World) -> Sequence[Yes | None]:
-        """Return no votes, because their envelopes now say which request they answer."""
-        return ()
 
     def disk(self, name: str, saved: Any) -> str:
         """Return the bookings that the agent has committed."""
@@ -374,20 +368,22 @@ class _FullFlight(Numbered):
             return Stake("No seat, no room: the protocol worked.", "good")
         if (AGENT, HOTEL, tpc.Decision(FIRST, tpc.COMMITTED)) in world.in_flight:
             return Stake("The agent thinks that #7 is booked!", "wait")
-        return Stake("Only Alice needs a flight." if FIRST in agent.missing else "Alice’s trip is cancelled.", "wait")
+        if FIRST in agent.missing:
+            return Stake("#7 is Alice’s trip. #8 is a room for Dan.", "wait")
+        return Stake("Alice’s trip, #7, is cancelled.", "wait")
 
 
 _SHORT_LOG = (
     Change(
         title="Never cancel",
-        rule="The agent numbers requests and never cancels. If #1 is slow, it sends #2. Only one room can be on hold.",
+        rule="The agent numbers requests. If #1 is slow, it sends #2 but leaves #1 open. Only one room can be on hold.",
         so_far="Alice is driving this time, so she only needs a room. The hotel is holding one, and has said yes.",
         hint="The hotel refuses a retry while Alice has a room on hold. When does a room stop being on hold?",
         why=(
-            "You delayed request #2 until the first room was booked, so the hotel had none on hold and offered "
-            "another. The numbers kept the two yeses apart, but the agent never cancelled #1, so it booked both rooms."
+            "Numbering fixed round 1, because a yes to #1 can’t count for #2. The new mistake was leaving #1 open. You "
+            "delayed #2 until no room was on hold, so both were booked. The agent must cancel #1 before it retries."
         ),
-        boast="Numbered requests, and no cancellations to forget. Two fixes in one!",
+        boast="Numbers fix the old yeses. While I was at it, I abolished cancelling.",
         last_word="She did say that she needed to get away more.",
         star=1,
         display=_Retrying(),
@@ -395,7 +391,7 @@ _SHORT_LOG = (
     ),
     Change(
         title="Keep just one line",
-        rule="Once it has decided a request, the agent forgets it and answers from a one-line log: “booked up to #6”.",
+        rule="The agent forgets decided requests, and answers the hotel’s questions from one line: “booked up to #6”.",
         so_far="Alice’s request is #7, and her flight is sold out. The next customer, Dan (#8), only wants a room.",
         hint="Suppose the hotel misses “Cancel”, and has to ask. What could change the agent’s answer?",
         why=(

@@ -170,7 +170,7 @@ def _draft(retry: str, answer: str) -> Draft:
             "Each retry gets a new number, so an old yes can’t count, which fixes round 1. Every booking is on disk, "
             "so a request with no record can’t have been booked. Treating it as cancelled is called presumed abort."
         ),
-        last_word="So I can forget cancellations, as long as I save my counter. I need a holiday.",
+        last_word="With a new number for each retry, forgetting is harmless. I need a holiday.",
     )
 
 

@@ -17,17 +17,18 @@ from distlib.browser._board.displays.trip_state import (
     USES,
     bookings,
     companies_that_have,
+    counted_yeses,
     has_announced_an_abort,
     has_crashed,
     has_forgotten_an_abort,
     has_only_a_bed,
+    has_said_yes,
     is_booked,
     missing_votes,
     paid_for,
-    yes_from,
 )
 from distlib.browser._board.tableaux.pieces import Piece
-from distlib.browser._board.tableaux.trip import Agent, Fate, Holiday, Place, Yes, holiday
+from distlib.browser._board.tableaux.trip import Agent, Fate, Holiday, Place, holiday
 from distlib.node import World
 from distlib.runtimes.trace import Kind
 
@@ -73,9 +74,9 @@ class Trip(Story):
     triumph = "A flight and a bed"
 
     def status(self, name: str, world: World) -> Label:
-        """Return Alice's remark, what the agent has in memory, or what has become of a company's seats or rooms."""
+        """Return Alice's remark, or what has become of a company's seats or rooms."""
         if name != APP:
-            return Label(self.holdings(name, world) if name in COMPANIES else self.in_memory(world))
+            return Label(self.holdings(name, world) if name in COMPANIES else "")
         if self.harm(world):
             return Label("“Wait, what?”", "bad")
         if self.has_holiday(world):
@@ -99,17 +100,22 @@ class Trip(Story):
             return [Entry("", "On the beach", symbol="parasol")]
         return [Entry("", "All packed", is_firm=False, symbol="suitcase")]
 
-    def in_memory(self, world: World) -> str:
+    def memory(self, name: str, node: Any, changing: Sequence[str]) -> Sequence[tuple[str, str]] | None:
+        """Return what the agent would lose in a crash. The other cards show no memory."""
+        if name != AGENT:
+            return None
+        return [("", text)] if (text := self.in_memory(node)) else []
+
+    def in_memory(self, agent: Any) -> str:
         """Return the agent's count of the votes, or its decision."""
-        agent: Any = world.nodes[AGENT]
         if missing := missing_votes(agent):
             return f"{len(COMPANIES) - len(missing)} of {len(COMPANIES)} yeses"
-        return self.disk(AGENT, agent.log) if agent else ""
+        return "cancelled: refuse retries" if agent.log.get(TRANSFER) == tpc.ABORTED else self.disk(AGENT, agent.log)
 
     def tableau(self, world: World) -> Iterable[Piece]:
         """Return Alice and the agent, between the plane and the hotel."""
         seats, rooms = (self.places(name, world) if name in world.nodes else () for name in COMPANIES)
-        return holiday(Holiday(self.fate(world), self.agent(world), seats, rooms, self.yeses(world)))
+        return holiday(Holiday(self.fate(world), self.agent(world), seats, rooms))
 
     def fate(self, world: World) -> Fate:
         """Return Alice's part in the tableau."""
@@ -121,24 +127,19 @@ class Trip(Story):
 
     def agent(self, world: World) -> Agent:
         """Return the agent's part in the tableau."""
-        node = world.nodes[AGENT]
-        thought = self.in_memory(world).capitalize()
-        return Agent(node is not None, thought, bool(missing_votes(node)), len(paid_for(world)))
+        thought = _OUTCOMES.get(state_of(AGENT, world), "").capitalize()
+        return Agent(world.nodes[AGENT] is not None, thought, counted_yeses(world), len(paid_for(world)))
 
     def places(self, name: str, world: World) -> Sequence[Place]:
         """Return a company's seats or rooms in the tableau."""
         return [Place(USES[state_of(name, world)])]
-
-    def yeses(self, world: World) -> Sequence[Yes | None]:
-        """Return the votes that the tableau shows."""
-        return [yes_from(name, world) for name in COMPANIES]
 
     def disk(self, name: str, saved: Any) -> str:
         """Return the agent's decision. A company's picture already shows what it has saved."""
         return _OUTCOMES.get((saved or {}).get(TRANSFER), "") if name == AGENT else ""
 
     def message(self, message: Any) -> Label:
-        """Return a message's name on one line, because up to six envelopes share the stage."""
+        """Return a message's name on one line, because several envelopes share the stage."""
         match message:
             case tpc.Begin():
                 return Label("Book my trip", symbol="parasol")
@@ -169,8 +170,8 @@ class Trip(Story):
         return "Retry “Book my trip”" if isinstance(message, tpc.Begin) else ""
 
     def is_redundant(self, target: str, message: Any) -> bool:
-        """Hide queries about the decision and restart notices, because the player can win without them."""
-        return isinstance(message, tpc.Ask | tpc.Recover)
+        """Hide questions and restart notices. Asking a company again would only repeat its yes, as Resend does."""
+        return isinstance(message, tpc.Prepare | tpc.Ask | tpc.Recover)
 
     def pauses(self, step: Happening) -> bool:
         """Never pause, because crashing the agent after a step does as much harm as crashing it partway through."""
@@ -259,7 +260,7 @@ def _explain_agent(step: Happening, before: str, after: str) -> str:
         case tpc.Begin() if step.is_ignored:
             return f"It remembers that this trip is {_OUTCOMES.get(before, 'in progress')}, so it refuses the retry."
         case tpc.Begin() if has_announced_an_abort(step.before) or companies_that_have(tpc.ABORTED, step.before):
-            return "It forgot that it cancelled, so it accepts the retry and collects yeses again."
+            return "It forgot that it cancelled, so it waits for two yeses again. Resend brings back a used one."
         case tpc.Begin():
             return "It asks the airline for a seat and the hotel for a room."
         case tpc.Vote() if step.is_ignored:
@@ -355,9 +356,8 @@ class _ShortLog(Trip):
         "retry? If you’ve used up a “Yes”, Resend brings it back."
     )
     why = (
-        "Your crash made the agent forget its “Cancel”, so it accepted Alice’s retry. Requests have no numbers, so "
-        "the old yeses counted again. The same trip was both cancelled and booked, which breaks atomicity: all or "
-        "nothing."
+        "The agent forgot cancelling, so it accepted a retry. The real flaw is that requests have no numbers, so "
+        "the old yeses counted again. A trip that is both cancelled and booked breaks atomicity: all or nothing."
     )
 
     def status(self, name: str, world: World) -> Label:
@@ -397,7 +397,7 @@ class _ShortLog(Trip):
             if has_announced_an_abort(world):
                 return "“Book it” arrived before “Cancel”, and a company never changes its mind."
             return "The booking is safe on disk, so the agent will never send “Cancel”."
-        if any(state_of(name, world) == tpc.ABORTED and not yes_from(name, world) for name in COMPANIES):
+        if any(state_of(name, world) == tpc.ABORTED and not has_said_yes(name, world) for name in COMPANIES):
             return "A company cancelled before it said yes, so the agent can never get two yeses."
         if not has_crashed(world):
             return ""

@@ -57,12 +57,16 @@ def has_forgotten_an_abort(world: World) -> bool:
     return not state_of(AGENT, world) and has_announced_an_abort(world)
 
 
-def yes_from(name: str, world: World) -> Yes | None:
-    """Return a company's unnumbered yes, unless it has sent none or the agent has booked the trip."""
-    if paid_for(world) or (name, AGENT, tpc.Vote(TRANSFER, "yes")) not in world.in_flight:
-        return None
+def has_said_yes(name: str, world: World) -> bool:
+    """Return whether a company has ever sent a yes for the first booking."""
+    return (name, AGENT, tpc.Vote(TRANSFER, "yes")) in world.in_flight
+
+
+def counted_yeses(world: World) -> Sequence[Yes]:
+    """Return what the agent has from each company, or nothing if it isn't collecting votes."""
     missing = missing_votes(world.nodes[AGENT])
-    return Yes(is_counted=bool(missing) and COMPANIES[name] not in missing, is_stale=has_announced_an_abort(world))
+    counted: Yes = "stale" if has_announced_an_abort(world) else "fresh"
+    return ["missing" if company in missing else counted for company in COMPANIES.values()] if missing else ()
 
 
 def has_crashed(world: World) -> bool:

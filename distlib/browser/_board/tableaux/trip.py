@@ -8,6 +8,7 @@ from typing import Literal, NamedTuple, TypeAlias
 from distlib.browser._board.tableaux.pieces import Look, Mood, Person, Piece, Prop, Shape, Sign, box, disc, picture
 
 Use: TypeAlias = Literal["free", "held", "booked", "resold"]
+Yes: TypeAlias = Literal["missing", "fresh", "stale"]
 Fate: TypeAlias = Literal["waiting", "let down", "beach", "bench", "swimming", "paper", "twice", "forever"]
 
 _SUITCASE, _THUMB, _COBWEB = picture("luggage"), picture("thumbs-up"), picture("spider-web")
@@ -36,35 +37,27 @@ class Place(NamedTuple):
     guest: str = "Alice"
 
 
-class Yes(NamedTuple):
-    """A company's vote, which the agent may have counted. It `is_stale` if the agent has cancelled since."""
-
-    is_counted: bool
-    is_stale: bool = False
-
-
 class Agent(NamedTuple):
     """What the travel agent has in memory and on disk.
 
-    It either has a `thought`, or is collecting votes and `has_slots` for them, or has nothing in mind. A log that is a
-    high-water mark has a `mark` in place of a number of `lines`.
+    While it is collecting `yeses`, the airline's and then the hotel's, they take the place of its `thought`. A log that
+    is a high-water mark has a `mark` in place of a number of `lines`.
     """
 
     is_up: bool = True
     thought: str = ""
-    has_slots: bool = False
+    yeses: Sequence[Yes] = ()
     lines: int = 0
     mark: int = 0
 
 
 class Holiday(NamedTuple):
-    """A whole scene. A trip without `seats` is by car, and `yeses` has the airline's vote and then the hotel's."""
+    """A whole scene. A trip without `seats` is by car."""
 
     fate: Fate
     agent: Agent
     seats: Sequence[Place]
     rooms: Sequence[Place]
-    yeses: Sequence[Yes | None] = ()
 
 
 def holiday(scene: Holiday) -> Iterator[Piece]:
@@ -78,8 +71,6 @@ def holiday(scene: Holiday) -> Iterator[Piece]:
         yield from _plane(scene.seats, _PLANE, 0)
     yield from _hotel(scene.rooms, fate)
     yield from _agent(scene.agent, fate)
-    if fate in ("waiting", "let down"):
-        yield from _yeses(scene.yeses, scene.agent)
     yield from _alice(fate)
 
 
@@ -158,9 +149,8 @@ def _agent(agent: Agent, fate: Fate) -> Iterator[Piece]:
     if is_at_fault:
         return
     yield Shape(_CLOUD, "white", _AGENT)
-    if agent.has_slots:
-        slots = "".join(disc(x, -134, 23) for x in (-27, 27))
-        yield Shape(slots, "stone", _AGENT, width=2.5, is_dashed=True)
+    if agent.yeses:
+        yield from _yeses(agent.yeses)
     elif agent.thought:
         look: Look = "bad" if agent.thought == "Cancelled" else "plain"
         yield Sign(agent.thought, _AGENT, -122, look, motion="bounce", key="thought")
@@ -180,24 +170,18 @@ def _log(agent: Agent) -> Iterator[Piece]:
         yield Shape("M-7-19l5 6l9-14", "green", x, width=4.5, motion="bounce")
 
 
-def _yeses(yeses: Sequence[Yes | None], agent: Agent) -> Iterator[Piece]:
-    """Yield a thumb for each yes, which hovers over its company until the agent counts it."""
-    for yes, side, home in zip(yeses, (-1, 1), (_PLANE - 8, _HOTEL), strict=False):
-        if not yes or (yes.is_counted and not agent.has_slots):
+def _yeses(yeses: Sequence[Yes]) -> Iterator[Piece]:
+    """Yield two slots in the agent's thought bubble, with a thumb for each yes that it has counted."""
+    for yes, side in zip(yeses, (-1, 1), strict=True):
+        x, is_stale = _AGENT + 27 * side, yes == "stale"
+        yield Shape(disc(0, -134, 23), "stone", x, width=2.5, is_dashed=True, key=f"slot {side}")
+        if yes == "missing":
             continue
-        x, y = (_AGENT + 27 * side, -112) if yes.is_counted else (home, -124)
-        yield Shape(disc(0, -22, 23), "stone" if yes.is_stale else "green", x, y, key=f"yes {side}")
-        yield Prop(_THUMB, x, y - 6, 33, turn=12 * yes.is_stale, key=f"thumb {side}")
-        if yes.is_stale:
-            yield Prop(_COBWEB, x - 17, y - 20, 30, key=f"cobweb {side}")
-            yield Sign(
-                "Old yes",
-                x + 14 * side * yes.is_counted,
-                y + (18 if yes.is_counted else 12),
-                "bad",
-                15,
-                key=f"old yes {side}",
-            )
+        yield Shape(disc(0, -134, 23), "stone" if is_stale else "green", x, key=f"yes {side}")
+        yield Prop(_THUMB, x, -118, 33, turn=12 * is_stale, motion="bounce", key=f"thumb {side}")
+        if is_stale:
+            yield Prop(_COBWEB, x - 17, -132, 30, key=f"cobweb {side}")
+            yield Sign("Old yes", x + 14 * side, -94, "bad", 15, key=f"old yes {side}")
 
 
 def _alice(fate: Fate) -> Iterator[Piece]:
