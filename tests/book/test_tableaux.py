@@ -59,6 +59,16 @@ def test_every_puzzle_opens_on_a_phone_with_its_characters_in_sight(page):
         board.locator("[data-do=close]").click()
 
 
+def test_the_dog_does_not_eat_the_essay_until_its_envelope_is_lost(page):
+    board = open_on_a_phone(page, "a file moves")
+    meal = board.locator(".db-sign", has_text="Yum")
+    press(board, "deliver client>s1", "deliver s1>client", "deliver directory>s1")
+    expect(board.locator(".db-stake")).to_contain_text("Nearly there")
+    expect(meal).to_have_count(0)
+    press(board, "lose s1>s2")
+    expect(meal).to_be_visible()
+
+
 def test_a_card_shows_the_same_face_as_the_tableau(page):
     board = open_on_a_phone(page)
     expect(board.get_by_role("group", name="Hugo", exact=True).locator(".db-face")).to_have_attribute(

@@ -286,6 +286,10 @@ class Display:
         """Return the pieces with which the characters act out a state in front of the `scenery`."""
         return ()
 
+    def suspense(self, world: World) -> Iterable[Piece]:
+        """Return the tableau to show until the game ends, if the harm in this state depends on losing a message."""
+        return ()
+
     def dead_end(self, world: World) -> str:
         """Return why the player can no longer win, or an empty string.
 

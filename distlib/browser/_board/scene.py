@@ -63,7 +63,8 @@ class Painter:
 
     def scene(self, world: World, timers: Mapping[str, Iterable[Any]]) -> Json:
         """Return the scene for a state, given each node's pending timers."""
-        extras = {"tableau": as_json(self.display.tableau(world)), "deadEnds": self._dead_ends(world)}
+        extras = {"tableau": as_json(self.display.tableau(world)), "suspense": as_json(self.display.suspense(world))}
+        extras["deadEnds"] = self._dead_ends(world)
         return {
             "nodes": [self._card(name, world, timers[name]) for name in self.names],
             "flying": [self.envelope(*message) for message in world.in_flight],

@@ -166,12 +166,15 @@ class Essay(Story):
     def tableau(self, world: World) -> Iterable[Piece]:
         """Return Ann's study."""
         is_safe = has_heard(world) and disks_with_essay(world) == ("s2",) and old_copy_state(world) == sharding.NONE
-        return study(
-            self.move(world),
-            self.disaster if self.harm(world) else "safe" if is_safe else "",
-            has_seen_saved=has_heard(world),
-            has_technician="directory" not in self.offstage,
-        )
+        return self._study(world, self.disaster if self.harm(world) else "safe" if is_safe else "")
+
+    def suspense(self, world: World) -> Iterable[Piece]:
+        """Let the dog carry the only copy until the player has lost it."""
+        return self._study(world, "") if self.disaster == "eaten" and self.harm(world) else ()
+
+    def _study(self, world: World, ending: Ending) -> Iterable[Piece]:
+        has_technician = "directory" not in self.offstage
+        return study(self.move(world), ending, has_seen_saved=has_heard(world), has_technician=has_technician)
 
     def disk(self, name: str, saved: Any) -> str:
         """Return what a server has written, for its to-do list. The directory's status already shows its disk."""

@@ -26,7 +26,7 @@
     return [
       props.length > 0 && el(".cartoon", { "aria-hidden": true }, el(".props", {}, props.map(dsBoard.drawProp))),
       verdict,
-      el(".reaction", {}, el("span.speaker", {}, dsBoard.face(portrait, dsBoard.moodIn(scene, portrait) ?? mood), name), el("span.bubble", {}, text)),
+      el(".reaction", {}, el("span.speaker", {}, dsBoard.face(portrait, dsBoard.moodIn(scene.tableau, portrait) ?? mood), name), el("span.bubble", {}, text)),
     ];
   };
 })();

@@ -43,8 +43,8 @@
     return least(gaps, (gap) => gap.top - gap.bottom);
   };
 
-  /* Return a character's mood in a scene's tableau, so that the same face can be shown everywhere. */
-  dsBoard.moodIn = ({ tableau }, who) => tableau?.find(({ portrait, is_faint: isFaint }) => portrait === who && !isFaint)?.mood;
+  /* Return a character's mood in a tableau, so that the same face can be shown everywhere. */
+  dsBoard.moodIn = (tableau, who) => tableau?.find(({ portrait, is_faint: isFaint }) => portrait === who && !isFaint)?.mood;
 
   dsBoard.Tableau = class {
     /* The tableau goes in front of the `scenery`, and stays within the height of the `network`. */

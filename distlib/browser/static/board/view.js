@@ -168,11 +168,12 @@
       drawStake(this.stake, scene, level.claims ?? [], isLively);
       fill(this.opponent, opponent);
       fill(this.experiments, experiments);
-      this.tableau.draw(scene.tableau);
+      const tableau = (!stamp && scene.suspense) || scene.tableau;
+      this.tableau.draw(tableau);
       this.mail.hasTableau = this.tableau.isShown;
       for (const node of scene.nodes) {
         const result = badge?.node === node.id && badge.content;
-        this.cards.get(node.id)?.draw({ ...node, mood: dsBoard.moodIn(scene, node.portrait) ?? node.mood }, buttons?.(node), { isWorking: node.id === working, isActedOut: this.isActedOut(node.id), isLively, result });
+        this.cards.get(node.id)?.draw({ ...node, mood: dsBoard.moodIn(tableau, node.portrait) ?? node.mood }, buttons?.(node), { isWorking: node.id === working, isActedOut: this.isActedOut(node.id), isLively, result });
       }
       this.padlock.draw(scene.nodes, isLively);
       // A narrow board is read from top to bottom, so its invitation to the next round follows the explanation.
