@@ -11,8 +11,8 @@ from distlib.browser._board.changes.change import Change
 from distlib.browser._board.changes.payments import voting
 from distlib.browser._board.display import Entry, Happening, Label, Stake
 from distlib.browser._board.displays.banks import state_of, tpc
-from distlib.browser._board.displays.payments import CAT, DAN, NOON, OFFICE, TELLERS, GoldRun, awaited
-from distlib.browser._board.tableaux.gold_run import Doing, Yes
+from distlib.browser._board.displays.payments import CAT, DAN, OFFICE, TELLERS, TIME_OUT, GoldRun, awaited
+from distlib.browser._board.tableaux.gold_run import Doing, Town, Yes
 from distlib.node import Message, Send, SetTimer, World
 from distlib.runtimes.trace import Kind
 
@@ -24,14 +24,17 @@ class _StrikingCoordinator(RequestedCoordinator):
     """A coordinator that lets a bank withdraw a yes that has been counted."""
 
     crossed_out: frozenset[str] = frozenset()  # the banks whose yes is crossed out, for the display
+    too_early: frozenset[str] = frozenset()  # the banks whose request has overtaken their yes, for the display
 
     def on_vote(self, bank: str, transfer: str, answer: str) -> Any:
         node, effects = super().on_vote(bank, transfer, answer)
-        return replace(node, crossed_out=self.crossed_out - {bank}), effects
+        return replace(node, crossed_out=self.crossed_out - {bank}, too_early=self.too_early - {bank}), effects
 
     def on_request(self, bank: str, transfer: str) -> Any:
-        if bank in self.missing[transfer]:
+        if bank in self.crossed_out:
             return self, ()
+        if bank in self.missing[transfer]:
+            return replace(self, too_early=self.too_early | {bank}), ()
         changes: dict[str, Any] = {"missing": self.missing | {transfer: self.missing[transfer] | {bank}}}
         return replace(self, crossed_out=self.crossed_out | {bank}, **changes), (Send(bank, GoAhead(transfer)),)
 
@@ -104,10 +107,10 @@ def _has_warned(world: World) -> bool:
 
 
 class _ThreePhases(GoldRun):
-    """Shows what each teller will do at noon, which depends on whether that teller is on standby."""
+    """Shows what each teller will do on a timeout, which depends on whether that teller is on standby."""
 
     goal = "Make one teller do the job alone."
-    buttons: ClassVar = dict.fromkeys(TELLERS, NOON)
+    buttons: ClassVar = dict.fromkeys(TELLERS, TIME_OUT)
     gags: ClassVar = {**GoldRun.gags, _HORSE: "rich horse"}
 
     def doing(self, name: str, world: World) -> Doing:
@@ -155,7 +158,7 @@ class _ThreePhases(GoldRun):
             case _PreCommit() if before == tpc.ABORTED:
                 return f"{teller} is at lunch and sends no OK, so head office won’t say “Go”."
             case _PreCommit() if before == tpc.IN_DOUBT:
-                return f"{teller} answers “OK”, and will now start work at noon instead of going to lunch."
+                return f"{teller} answers “OK”, and will now start work if time runs out."
             case _Ready() if not before and after == tpc.COMMITTED:
                 return "That’s two OKs, so it says “Go”."
             case tpc.Vote() if not step.is_ignored and _has_warned(step.after):
@@ -171,6 +174,9 @@ class _Withdrawal(Request):
 
     def yes(self, name: str, world: World) -> Yes:
         return "crossed out" if name == CAT and _is_crossed_out(world) else super().yes(name, world)
+
+    def town(self, world: World) -> Town:
+        return replace(super().town(world), remark="What yes?" if _is_too_early(world) else "")
 
     def dead_end(self, world: World) -> str:
         if state_of(CAT, world) == tpc.COMMITTED:
@@ -204,16 +210,21 @@ class _Withdrawal(Request):
         if isinstance(step.subject, MayICancel):
             if before:
                 return "Too late! It has already said “Go”, and says so again."
-            if not step.is_ignored:
-                return "It crosses out her yes, and lets her go."
-            if _is_crossed_out(step.before):
+            if _is_too_early(step.after):
+                return "Nice try, but it refuses: until her yes arrives, there’s nothing to cross out."
+            if step.is_ignored:
                 return "It has already crossed out her yes."
-            return "Her yes hasn’t arrived, so there’s nothing to cross out, and she must stay."
+            return "It crosses out her yes, and lets her go."
         if step.source == CAT and _is_crossed_out(step.before):
             return "Your duplicate looks just like a new yes, so it counts!"
         if step.source == DAN and _is_crossed_out(step.before):
             return "Cat’s yes is crossed out, so Dan’s isn’t enough for “Go”."
         return "It has that yes already." if step.is_ignored and not before else ""
+
+
+def _is_too_early(world: World) -> bool:
+    """Return whether head office has refused Cat's request, and is still waiting for her yes."""
+    return CAT in getattr(world.nodes[OFFICE], "too_early", ())
 
 
 def _is_crossed_out(world: World) -> bool:
@@ -223,13 +234,13 @@ def _is_crossed_out(world: World) -> bool:
 _A_BANK_TIMES_OUT = (
     Change(
         title="Warn the tellers first",
-        rule="At noon, a teller who has heard “Stand by” starts work. A teller who hasn’t goes to lunch.",
+        rule="Tellers who run out of time start work if they’ve heard “Stand by”, and otherwise go to lunch.",
         so_far="Both tellers have said yes. Head office now sends “Stand by” before it says “Go”.",
         why=(
-            "Only one teller got “Stand by” in time, so at noon one started work and the other went to lunch. The "
+            "Only one teller got “Stand by” in time, so one started work and the other went to lunch. The "
             "extra message didn’t help, because a teller who acts on a timeout is still guessing."
         ),
-        hint="You decide who hears “Stand by” before noon. Must it be both tellers?",
+        hint="You decide who hears “Stand by” in time. Must it be both tellers?",
         boast="Fixed it in the lift. Before “Go”, I check that nobody has left for lunch.",
         last_word="One teller out of two did the job. At my university, that was a pass.",
         star=0,
@@ -242,13 +253,13 @@ _A_BANK_TIMES_OUT = (
     ),
     Change(
         title="Ask before you leave",
-        rule="Cat may leave only after head office has crossed out her yes, so that it won’t count towards “Go”.",
+        rule="Cat can’t leave until head office has received her yes and crossed it out.",
         so_far="“Stand by” is gone, and nobody acts on a guess any more. Both have said yes, and Cat is hungry.",
         why=(
             "Head office crossed out Cat’s yes and let her leave, but it kept the job open. Your duplicate of her yes "
             "looked like a new one, so head office said “Go”."
         ),
-        hint="Deliver Cat’s yes first, so that you can resend it. Can head office tell a duplicate from a new yes?",
+        hint="Letting Cat go doesn’t call the job off. What could head office mistake for a new yes?",
         needs_resend=True,
         boast="Two yeses mean “Go”, and nobody leaves without permission. It’s watertight.",
         last_word="I crossed that yes out! Who has time to check whether it came back?",

@@ -11,7 +11,8 @@ from distlib.browser._board.changes.script import Move
 from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option, Panel
 from distlib.browser._board.display import Entry, Label, Stake
 from distlib.browser._board.displays.banks import TRANSFER, state_of, tpc
-from distlib.browser._board.displays.payments import DAN, OFFICE, REQUEST, TELLERS
+from distlib.browser._board.displays.payments import CAT, DAN, OFFICE, REQUEST, TELLERS, TIME_OUT
+from distlib.browser._board.tableaux.gold_run import Town
 from distlib.node import Send, SetTimer, World
 from distlib.puzzles import tpc as chapter
 
@@ -56,15 +57,25 @@ def _is_starving(world: World) -> bool:
     return not state_of(DAN, world) and (DAN, OFFICE, MayICancel(TRANSFER)) in world.in_flight
 
 
+def _has_moved_gold(world: World) -> bool:
+    return all(state_of(name, world) == tpc.COMMITTED for name in TELLERS)
+
+
 class _Lunches(Request):
     """Shows any of the designs."""
 
     triumph = "Lunch, and not a dollar lost"
 
     def timer(self, name: str, timer: Hashable) -> str:
-        return "It’s noon" if name in TELLERS else ""
+        return TIME_OUT if name in TELLERS else ""
+
+    def town(self, world: World) -> Town:
+        town = super().town(world)
+        return replace(town, gag="takeaway") if _has_moved_gold(world) else town
 
     def status(self, name: str, world: World) -> Label:
+        if name in TELLERS and _has_moved_gold(world):
+            return Label("job done" if name == CAT else "has the gold", "good")
         return Label("starving", "bad") if name == DAN and _is_starving(world) else super().status(name, world)
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
@@ -89,10 +100,10 @@ _DANS_YES = "deliver p2>coordinator Vote"
 _CAT_ASKS = Move("timer p1", "Cat has said yes, so she asks before she leaves.")
 _CATS_YES, _CATS_REQUEST = "deliver p1>coordinator Vote(transfer t1, answer yes", "deliver p1>coordinator MayICancel"
 _DANS_REQUEST_IS_LOST = "lose p2>coordinator MayICancel"
-_DAN_NOT_ASKED = "Cat has said yes. Dan hasn’t even been asked yet."
+_CATS_YES_IS_HELD = "Head office has Dan’s yes. The engineer is holding back Cat’s."
 
 _RETRACTED: dict[str, Any] = {
-    "so_far": "Head office has Dan’s yes. The engineer is holding back Cat’s.",
+    "so_far": _CATS_YES_IS_HELD,
     "script": (
         *_BOTH_VOTE,
         Move(_DANS_YES),
@@ -123,7 +134,7 @@ _DUPLICATED: dict[str, Any] = {
     "last_word": "I learnt that one from you.",
 }
 _STARVED: dict[str, Any] = {
-    "so_far": _DAN_NOT_ASKED,
+    "so_far": "Cat has said yes. Dan hasn’t even been asked yet.",
     "script": (
         *_CAT_VOTES,
         Move("timer p2", "Dan has promised nothing, but he asks for permission anyway."),
@@ -138,21 +149,20 @@ _STARVED: dict[str, Any] = {
     "last_word": "I can lose lunch requests all week.",
 }
 _BLOCKING: dict[str, Any] = {
-    "so_far": _DAN_NOT_ASKED,
+    "so_far": _CATS_YES_IS_HELD,
     "script": (
-        *_CAT_VOTES,
-        Move("timer p2", "Dan just leaves. Without his yes, there can be no “Go”."),
+        *_BOTH_VOTE,
+        Move(_DANS_YES),
         _CAT_ASKS,
-        Move(_CATS_REQUEST, "Head office calls the whole job off."),
-        Move(_CATS_YES, "The engineer tries your trick with the late yes, but the job is already off."),
-        Move("lose coordinator>p1 Decision", "The engineer loses the reply to Cat instead."),
-        Move("timer p1", "Cat doesn’t guess. She asks again."),
-        Move(_CATS_REQUEST, "Head office repeats “It’s off”."),
-        Move("deliver coordinator>p1 Decision", "Cat joins Dan in time for pudding."),
+        Move(_CATS_YES, "The engineer tries your trick with the late yes, and head office says “Go”."),
+        Move("lose coordinator>p1 Decision", "The engineer loses Cat’s “Go”. She doesn’t guess: she waits."),
+        Move(_CATS_REQUEST, "It’s too late to call the job off, so head office repeats “Go”."),
+        Move("deliver coordinator>p1 Decision", "Cat is still at her desk, and puts the gold out."),
+        Move("deliver coordinator>p2 Decision", "Dan rides off with it, and Cat has earned her lunch."),
     ),
     "why": (
-        "Dan can just leave, because “Go” needs his yes. Cat has said yes, so she must wait for the decision, which "
-        "is called blocking. Head office frees her by calling the job off, so no late or duplicate yes can count."
+        "A teller who hasn’t said yes can just leave. After a yes, the teller must wait for “Go” or “It’s off”. This "
+        "waiting is called blocking. If head office calls the job off, no late yes can restart it."
     ),
     "last_word": "So they can go to lunch, as I said all along. You just filled in the details.",
 }
@@ -184,9 +194,9 @@ BLUEPRINTS = {
                     Option("leave", "Not promised? Just leave", "If he’s asked later, Dan says no.", "sushi"),
                 ),
                 (
-                    Panel("@coordinator envelope", "11:50. Head office sends Dan “Can you help?”"),
+                    Panel("@coordinator envelope", "Head office sends Dan “Can you help?”"),
                     Panel("envelope snail", "It hasn’t arrived, so Dan hasn’t said yes."),
-                    Panel("dan/worried sushi", "Noon. Dan’s stomach is frightening the horse."),
+                    Panel("dan/worried sushi", "Time’s up. Dan’s stomach is frightening the horse."),
                 ),
             ),
             Decision(
@@ -197,9 +207,9 @@ BLUEPRINTS = {
                     Option("ask", "After a yes, ask for lunch", "Cat stays until head office answers.", "timer"),
                 ),
                 (
-                    Panel("cat/happy thumbs-up", "11:55. Cat sends head office her yes."),
+                    Panel("cat/happy thumbs-up", "Cat sends head office her yes."),
                     Panel("cat/suspicious cactus", "No reply. She can’t tell what has been decided."),
-                    Panel("cat/worried sushi", "Noon. The café is down to its last sushi."),
+                    Panel("cat/worried sushi", "Time’s up. The café is down to its last sushi."),
                 ),
             ),
             Decision(

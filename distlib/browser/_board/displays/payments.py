@@ -122,7 +122,7 @@ class _TellThenWrite(Banks):
 
 OFFICE, CAT, DAN = "coordinator", "p1", "p2"
 TELLERS = {CAT: "Cat", DAN: "Dan"}
-NOON = "Wait until noon"
+TIME_OUT = "Run out of time"
 _STREET, _NO_GOLD, _NOBODY = "The gold is left in the street", "Forty miles with no gold", "The whole bank is at lunch"
 _VERDICTS = {
     _STREET: "Cat put the gold out, and Dan never came.",
@@ -166,7 +166,7 @@ class GoldRun(Story):
     without_plug: Sequence[str] = (OFFICE, *TELLERS)
     names: ClassVar = {OFFICE: "Head office", **TELLERS, "customer": "The town"}
     symbols: ClassVar = dict.fromkeys(names, "person")
-    buttons: ClassVar[Mapping[str, str]] = {OFFICE: "Call it off", **dict.fromkeys(TELLERS, NOON)}
+    buttons: ClassVar[Mapping[str, str]] = {OFFICE: "Call it off", **dict.fromkeys(TELLERS, TIME_OUT)}
     """The label of each node's timeout, if the player may fire it."""
     gags: ClassVar[Mapping[str, Gag]] = {_STREET: "robbery", _NO_GOLD: "no gold", _NOBODY: "empty bank"}
     """The sight gag for each headline."""
@@ -199,18 +199,13 @@ class GoldRun(Story):
             return "counted"
         return "sent" if state_of(name, world) == tpc.IN_DOUBT or has_sent_yes(name, world) else ""
 
-    def minutes_to_noon(self, world: World) -> int:
-        """Return the time left on the clock, which advances with the protocol until a teller acts on it."""
-        doings, decision = [self.doing(name, world) for name in TELLERS], state_of(OFFICE, world)
-        if {"at lunch", "asking", "starving"} & {*doings} or ("working" in doings and not decision):
-            return 0
-        steps = 4 if decision else sum({"": 0, "sent": 1}.get(self.yes(name, world), 2) for name in TELLERS)
-        return 20 - 3 * steps - 3 * sum(doing in ("on standby", "working") for doing in doings)
+    def town(self, world: World) -> Town:
+        """Return what the tableau shows."""
+        cat, dan = (Teller(self.doing(name, world), self.yes(name, world)) for name in TELLERS)
+        return Town(cat, dan, _DECISIONS[state_of(OFFICE, world)], self.gags.get(self.harm(world), ""))
 
     def tableau(self, world: World) -> Iterable[Piece]:
-        cat, dan = (Teller(self.doing(name, world), self.yes(name, world)) for name in TELLERS)
-        decision, gag = _DECISIONS[state_of(OFFICE, world)], self.gags.get(self.harm(world), "")
-        return gold_run(Town(cat, dan, decision, self.minutes_to_noon(world), gag))
+        return gold_run(self.town(world))
 
     def dead_end(self, world: World) -> str:
         if state_of(OFFICE, world) == tpc.ABORTED:
@@ -240,10 +235,6 @@ class GoldRun(Story):
 
     def timer(self, name: str, timer: Hashable) -> str:
         return self.buttons.get(name, "")
-
-    def action(self, name: str, timer: Hashable, world: World) -> str:
-        label = self.timer(name, timer)
-        return "Look at the clock" if label == NOON and not self.minutes_to_noon(world) else label
 
     def pauses(self, step: Happening) -> bool:
         return False
@@ -303,7 +294,7 @@ def _explain_office(step: Happening, before: str, after: str) -> str:
 def _explain_teller(step: Happening, before: str, after: str) -> str:
     teller = TELLERS[step.name]
     if step.kind is Kind.TIMER:
-        return f"{teller} has heard nothing by noon, assumes that the job is off, and leaves."
+        return f"{teller} has had no news, assumes that the job is off, and goes to lunch."
     if step.kind is not Kind.DELIVER:
         return ""
     if isinstance(step.subject, tpc.Prepare):
@@ -327,14 +318,14 @@ class _HungryTellers(GoldRun):
     plays_on = True
     story = (
         "A desert bank is moving its gold. If both tellers say yes, head office says “Go”: Cat puts the gold outside, "
-        "and Dan rides off with it. A teller who says yes but hears nothing by noon goes to lunch."
+        "and Dan rides off with it. Each teller starts an hourglass after saying yes, and goes to lunch if it runs out."
     )
     goal = "Make one teller do the job alone."
     normal = "Both tellers say yes, head office says “Go”, and Dan rides off with the gold."
-    boast = "No news by noon means that the job is off. My tellers never miss lunch."
+    boast = "No news means that the job is off. My tellers never miss lunch."
     last_word = "So a yes is still a promise, even at lunchtime. Can we wrap this up?"
     prelude = (REQUEST, "deliver coordinator>p2 Prepare")
-    opening = "It’s nearly noon. Head office needs both tellers to move the gold, and Dan has said yes."
+    opening = "It’s nearly lunchtime. Head office needs both tellers to move the gold, and Dan has said yes."
     experiments = (
         Experiment(
             "Cold feet",

@@ -1,17 +1,16 @@
-"""The desert bank: Cat and the safe, Dan and the horse, and head office under a clock that creeps towards noon."""
+"""The desert bank: Cat and the safe, Dan and the horse, an hourglass for each of them, and head office."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
-from math import cos, radians, sin
 from typing import Literal, TypeAlias
 
 from distlib.browser._board.tableaux.pieces import Colour, Mood, Person, Piece, Prop, Shape, Sign, box, disc, picture
 
 Doing: TypeAlias = Literal["idle", "promised", "on standby", "asking", "starving", "working", "at lunch"]
 Yes: TypeAlias = Literal["", "sent", "counted", "crossed out"]
-Gag: TypeAlias = Literal["", "robbery", "rich horse", "no gold", "ghost", "empty bank"]
+Gag: TypeAlias = Literal["", "robbery", "rich horse", "no gold", "ghost", "empty bank", "takeaway"]
 
 _GOLD, _HORSE, _SUSHI, _THUMB = picture("money-bag"), picture("horse"), picture("sushi"), picture("thumbs-up")
 _SOUP, _CHOPSTICKS, _CUTLERY = picture("steaming-bowl"), picture("chopsticks"), picture("fork-and-knife")
@@ -20,7 +19,7 @@ _HAT, _DRINK, _PALM = picture("top-hat"), picture("tropical-drink"), picture("pa
 _CACTUS, _MEGAPHONE, _SPARKLES = picture("cactus"), picture("megaphone"), picture("sparkles")
 _MOTH = picture("butterfly")
 _SIDES = {"Cat": -1, "Dan": 1}
-_SAFE_X, _CLOCK_Y = -200, -131
+_SAFE_X = -200
 
 
 @dataclass(frozen=True)
@@ -38,8 +37,9 @@ class Town:
     cat: Teller
     dan: Teller
     decision: Literal["", "go", "off"]
-    minutes_to_noon: int
     gag: Gag = ""
+    remark: str = ""
+    """What head office is saying."""
 
 
 def gold_run(town: Town) -> Iterator[Piece]:
@@ -52,9 +52,11 @@ def gold_run(town: Town) -> Iterator[Piece]:
             yield from _rich_horse()
         case "no gold":
             yield from _long_ride()
+        case "takeaway":
+            yield from _takeaway()
         case _:
             yield from _head_office(town)
-            yield from _ghost() if town.gag == "ghost" else _clock(town.minutes_to_noon)
+            yield from _ghost() if town.gag == "ghost" else _roof(town.remark)
             yield from _cat(town)
             yield from _dan(town)
             yield from _yeses(town)
@@ -83,18 +85,32 @@ def _head_office(town: Town) -> Iterator[Piece]:
     yield Shape(disc(-23, -19, 19) + disc(23, -19, 19), "white")
 
 
-def _clock(minutes_to_noon: int) -> Iterator[Piece]:
-    angle = 6 * minutes_to_noon
-    yield Shape(disc(0, 0, 39), "black", 0, _CLOCK_Y)
-    yield Shape(disc(0, 0, 34), "white" if minutes_to_noon else "gold", 0, _CLOCK_Y, key="dial")
-    if minutes_to_noon:
-        start = f"{-34 * sin(radians(angle)):.0f} {-34 * cos(radians(angle)):.0f}"
-        yield Shape(f"M0 0L{start}A34 34 0 0 1 0-34z", "gold", 0, _CLOCK_Y, key="time left")
-    yield Shape("M0-32v4M0 32v-4M-32 0h4M32 0h-4", "slate", 0, _CLOCK_Y, width=3)
-    yield Shape("M0 0v-17", "black", 0, _CLOCK_Y, width=7, turn=-angle / 12)
-    yield Shape("M0 3v-32", "red", 0, _CLOCK_Y, width=4, turn=-angle)
-    if not minutes_to_noon:
-        yield Sign("Noon!", 0, -100, "bad", motion="shake")
+def _roof(remark: str) -> Iterator[Piece]:
+    yield Sign(remark, 0, -104, "speech", 18, motion="shake") if remark else Prop(_COIN, 0, -104, 40, key="emblem")
+
+
+def _sand_left(teller: Teller, town: Town) -> float:
+    """Return the fraction of the sand that has yet to fall, which shrinks as a teller's wait goes on."""
+    if teller.doing in ("asking", "starving"):
+        return 0
+    if town.decision or teller.doing == "on standby":
+        return 0.4
+    return 0.85 if teller.yes == "sent" else 0.6
+
+
+def _hourglass(name: str, left: float) -> Iterator[Piece]:
+    """Yield a teller's own timer, whose frame turns red when no sand is `left`."""
+    top, heap = 27 * left, 27 * left**0.5
+    parts: dict[str, tuple[str, Colour]] = {
+        "glass": ("M-19-62h38l-16 28l16 28h-38l16-28z", "white"),
+        "fallen sand": (f"M-18-6h36L{heap * 0.66:.0f} {-33 + heap:.0f}h{-heap * 1.32:.0f}z", "gold"),
+        "sand": (f"M-1-6v-28l{-top * 0.6:.0f} {-top:.0f}h{2 + top * 1.2:.0f}L1-34v28z" if left else "M0 0", "gold"),
+        "frame": (box(0, 0, 44, 7, 3) + box(0, -61, 44, 7, 3), "slate" if left else "red"),
+    }
+    x = 73 * _SIDES[name]
+    for part, (path, colour) in parts.items():
+        yield Shape(path, colour, x, 8, key=f"{name}’s {part}")
+    yield Shape("M-19-62l16 28l-16 28M19-62l-16 28l16 28", "slate" if left else "red", x, 8, 2.5, key=f"{name}’s rim")
 
 
 def _yeses(town: Town) -> Iterator[Piece]:
@@ -131,15 +147,18 @@ def _dan(town: Town) -> Iterator[Piece]:
 
 
 def _teller(name: str, town: Town) -> Iterator[Piece]:
-    """Yield a teller who isn't working. A thought bubble shows what the teller has in mind for noon."""
-    side, doing = _SIDES[name], (town.cat if name == "Cat" else town.dan).doing
+    """Yield a teller who isn't working. A thought bubble shows what the teller will do when time runs out."""
+    side, part = _SIDES[name], town.cat if name == "Cat" else town.dan
+    sand = _sand_left(part, town)
+    if part.doing not in ("idle", "at lunch"):
+        yield from _hourglass(name, sand)
     teller = Person(name, 122 * side, 4, is_flipped=side > 0)
-    match doing:
+    match part.doing:
         case "idle":
             yield teller
         case "promised":
-            yield replace(teller, mood="worried" if town.minutes_to_noon < 10 else "suspicious")
-            yield from _thought(name, Prop(_SUSHI, 0, size=46 - town.minutes_to_noon))
+            yield replace(teller, mood="worried" if sand < 0.5 else "suspicious")
+            yield from _thought(name, Prop(_SUSHI, 0, size=round(52 - 20 * sand)))
         case "on standby":
             yield replace(teller, pose="run", mood="smug")
             yield from _thought(name, Prop(_GOLD, 0, size=42))
@@ -218,6 +237,19 @@ def _rich_horse() -> Iterator[Piece]:
     yield Shape(box(-9, 0, 17, 12) + box(9, 0, 17, 12), "black", -38, -100, motion="sway")
     yield Prop(_GOLD, 26, -72, 66)
     yield Prop(_DRINK, -86, -14, 56)
+
+
+def _takeaway() -> Iterator[Piece]:
+    """Yield the happy ending, in which Dan has the gold and eats his soup in the saddle."""
+    yield from _lunch("Cat", -100)
+    yield Shape("M0 0v-130", "wood", 206, width=7)
+    yield Sign("Town", 202, -124, "good", turn=4)
+    yield Prop(_DUST, -14, 8, 34, is_flipped=True)
+    yield Prop(_HORSE, 96, 8, 140, is_flipped=True, motion="bounce")
+    yield Prop(_GOLD, 20, -40, 84, turn=-12, motion="bounce")
+    yield Person("Dan", 74, -44, "sit", "happy", _CHOPSTICKS, 0.95, motion="bounce")
+    yield Prop(_SOUP, 130, -120, 50, motion="sway", key="Dan’s wish")
+    yield Prop(_SPARKLES, 4, -118, 42, motion="bounce")
 
 
 def _long_ride() -> Iterator[Piece]:
