@@ -188,7 +188,7 @@ def _has_read(letter: Message, world: World) -> bool:
 
 
 class _OneDesk(PizzaOrder):
-    """Shows the order on the manager's desk. A decision's envelope names no order, because he doesn't check."""
+    """Shows the order on the manager's desk. A decision's envelope carries no order number."""
 
     goal = "Make Alice pay $1,000 for one pizza."
 
@@ -223,7 +223,7 @@ class _OneDesk(PizzaOrder):
         if big and not small:
             return "While $1,000 fills the desk, Alice can’t hear “$10 ready”."
         if _has_read(tpc.Decision(BIG, tpc.ABORTED), world):
-            return "“Cancel that” is used up, and you needed it to clear his desk."
+            return "“Cancel” is used up, and you needed it to clear his desk."
         return ""
 
     def message(self, message: Any) -> Label:
@@ -231,7 +231,7 @@ class _OneDesk(PizzaOrder):
         if isinstance(message, tpc.Prepare):
             return label._replace(text=f"Order: {_price(message.transfer)}")
         if isinstance(message, tpc.Decision) and message.transfer == BIG:
-            return label._replace(text="Cancel that")
+            return label._replace(text="Cancel 1st order")
         is_yes = isinstance(message, tpc.Vote) and message.answer == "yes"
         return label._replace(text=f"{_price(message.transfer)} ready") if is_yes else label
 
@@ -279,7 +279,7 @@ def _explain_desk(step: Happening) -> str:
     if step.subject.state == tpc.COMMITTED:
         return f"He pays the order on his desk: {_price(on_desk)}."
     if on_desk != step.subject.transfer:
-        return "Alice meant the $1,000 order, but he can’t tell. He bins the $10 one."
+        return "Alice meant the $1,000 order, but the $10 one reached him first, so he bins that."
     return f"He sweeps the {_price(on_desk)} order off his desk."
 
 
@@ -309,11 +309,11 @@ _DEAF_BANK = (
         title="One order at a time",
         star=1,
         rule="While one order fills his desk, the manager refuses others. “Go ahead” pays it; “Cancel” bins it.",
-        so_far="Alice ordered 100 pizzas ($1,000), said “Cancel that”, and ordered just one ($10) instead.",
+        so_far="Alice ordered 100 pizzas ($1,000), cancelled them, and ordered just one ($10) instead.",
         hint="Alice says “Go ahead” only after “$10 ready”. Could a different order be on the desk by then?",
         why=(
-            "You swapped the orders, so the “Go ahead” for $10 released the cancelled $1,000. Round 1’s guarantee held "
-            "because Alice had just one order. With two, every message needs an order number, or transaction ID."
+            "You swapped the orders, so the “Go ahead” for $10 released the cancelled $1,000. It didn’t say which "
+            "order it meant. Every message needs an order number, which databases call a transaction ID."
         ),
         boast="No more shredder, so duplicates won’t fool him. I’ve shrunk his desk instead.",
         last_word="In fairness, it came with a free dip.",

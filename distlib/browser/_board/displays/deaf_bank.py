@@ -234,7 +234,7 @@ class _DeafManager(PizzaOrder):
         Experiment(
             "Zombie order",
             "Get Alice to hear “Ready” after she has cancelled.",
-            "The bank has offered to pay for a dead order, but Alice never changes her decision.",
+            "The bank has offered to pay for a dead order, but Alice won’t say “Go ahead” now.",
             lambda step: _hears_ready(step) and state_of(ALICE, step.before) == tpc.ABORTED,
         ),
         Experiment(
@@ -246,13 +246,13 @@ class _DeafManager(PizzaOrder):
     )
     guarantees = (
         Guarantee(
-            "The bank counts no pennies once told “Cancel”.",
+            "The bank does no work after reading “Cancel”.",
             lambda step: _has_wasted_work(step.after) and not _has_wasted_work(step.before),
             hint="Letters can overtake each other on the way. What if there’s nothing to cancel yet?",
             headline="100,000 pennies for nothing",
             why=(
-                "You let “Cancel” overtake the order, which is called reordering. The manager is deaf to “Cancel” "
-                "until he has an order to cancel. When the order came, he started counting."
+                "You let “Cancel” overtake the order. The manager had nothing to cancel yet, so he ignored it. Then "
+                "the order came, and he started counting. The first message sent isn’t always the first to arrive."
             ),
             last_word="He needed the exercise. You should see the muscles on his thumbs.",
             rule="The manager opens letters as they arrive. An order makes him count money; “Cancel” stops him.",
@@ -274,14 +274,15 @@ class _DeafManager(PizzaOrder):
             rule="The manager never lies. He says “Ready” only after he has counted out every penny.",
             on_loss="A lost letter misleads nobody. Alice has to read “Ready”.",
             display=_AtTheBeach(),
+            flaw="While “Ready” is in the post, he can get “Cancel” and put the pennies away.",
         ),
         Guarantee(
             "Alice never pays for a cancelled order.",
-            rule="The bank pays only on “Go ahead”. Alice decides once, and never changes her mind.",
+            rule="The bank pays only on “Go ahead”. Alice sends either that or “Cancel”, never both.",
         ),
     )
     hint = "Her money moves only after “Go ahead”. Can you get Alice to say that once she has cancelled?"
-    why = "The bank pays only on “Go ahead”. With just one order, Alice never says that after “Cancel”."
+    why = "The bank pays only on “Go ahead”. Alice never says that about an order that she has cancelled."
 
     def with_ghost_fields(self, nodes: Mapping[str, Any]) -> Mapping[str, Any]:
         """Make both participants record what they have ignored. Stored links include such steps by both."""
