@@ -8,7 +8,8 @@ from typing import Any
 
 from distlib.browser._board.changes.change import Change
 from distlib.browser._board.display import Happening, Label, Stake
-from distlib.browser._board.displays.tickets import RIDERS, Tickets, aboard, office
+from distlib.browser._board.displays.tickets import RIDERS, Tickets
+from distlib.browser._board.displays.tickets_state import aboard, office
 from distlib.browser._board.tableaux.fairground import Tally
 from distlib.node import CancelTimer, Save, Send, World
 
@@ -125,6 +126,8 @@ class _Reserving(_Hotfix):
         node: Any = world.nodes[name]
         if name == "disk" and not self.harm(world):
             return Label(f"only {node.reader.title()} may set it" if node.reader else "nobody may set it")
+        if name == "lock" and node.holder == "bob":
+            return Label("Ann gets the next key")
         return super().status(name, world)
 
     def explain(self, step: Happening) -> str:
@@ -219,7 +222,7 @@ class _Renewing(_Hotfix):
             case office.Written() if step.name == "ann" and not step.is_ignored:
                 return "Now Ann knows that Rex is counted, so she stops and hands back the key."
             case office.Read():
-                return f"It answers {counter.count}: just a number, with no names."
+                return f"It answers {counter.count}: just the number, without any names."
             case office.Write(token=token, count=count) if step.source == "ann" and 0 < counter.written < token:
                 if count == counter.count:
                     return "Ann read 0 both times, so she sets the tally to 1 again. No harm done."

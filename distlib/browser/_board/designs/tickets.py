@@ -10,7 +10,8 @@ from distlib.browser._board.changes.script import Move
 from distlib.browser._board.changes.tickets import GHOST, PromptDesk, mistakes
 from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option, Panel
 from distlib.browser._board.display import Entry, Happening, Label, Stake
-from distlib.browser._board.displays.tickets import RIDERS, Tickets, office, rider
+from distlib.browser._board.displays.tickets import RIDERS, Tickets, rider
+from distlib.browser._board.displays.tickets_state import office
 from distlib.browser._board.tableaux.fairground import Ending
 from distlib.node import Message, Send, World
 
@@ -133,7 +134,7 @@ def _lost_update(so_far: str, late_write: str) -> dict[str, Any]:
         "script": (
             Move("deliver bob>disk Read", "It answers 0, just as it did for Ann."),
             Move("deliver ann>disk Write", late_write),
-            Move("deliver disk>bob Count", "Bob works out 0 + 1."),
+            Move("deliver disk>bob Count", "Bob works out 0 + Dolly = 1."),
             Move("deliver bob>disk Write", "His key is the newest, but his count is stale, so he erases Rex."),
         ),
     }
@@ -173,7 +174,7 @@ def _story(fence: str, repeat: str) -> dict[str, Any]:
                 Move("deliver bob>lock Release", "Ann’s key expired before she finished, so she gets another turn."),
                 Move("deliver lock>ann Granted", "She doesn’t know that Rex is counted, so she starts over."),
                 Move("deliver ann>disk Read", "It answers 2, which already includes Rex."),
-                Move("deliver disk>ann Count", "Ann works out 2 + 1."),
+                Move("deliver disk>ann Count", "Ann works out 2 + Rex = 3."),
                 Move("deliver ann>disk Write(token 3", "Key 3 hasn’t set the tally before, so the write gets in."),
             ),
             "why": (
@@ -187,12 +188,12 @@ def _story(fence: str, repeat: str) -> dict[str, Any]:
         "script": (
             Move("deliver bob>disk Read", "It answers 0, and shuts out key 1 from this moment on."),
             Move("deliver ann>disk Write", "Boing! Your old trick fails, because Bob’s read has shut out key 1."),
-            Move("deliver disk>bob Count", "That 0 is still true. Bob works out 0 + 1."),
+            Move("deliver disk>bob Count", "That 0 is still true. Bob works out 0 + Dolly = 1."),
             Move("deliver bob>disk Write", "Dolly is counted, and nobody is erased."),
             Move("timer lock", "Bob’s time is up, so the booth gives Ann another turn."),
             Move("deliver lock>ann Granted", "She starts over by reading the tally."),
             Move("deliver ann>disk Read", "It answers 1, which is Dolly."),
-            Move("deliver disk>ann Count", "Ann works out 1 + 1."),
+            Move("deliver disk>ann Count", "Ann works out 1 + Rex = 2."),
             Move("deliver ann>disk Write(token 3", "The tally hasn’t accepted Rex’s ticket yet, so that makes 2."),
         ),
         "why": (

@@ -7,16 +7,26 @@ on that key: "key 1" or "key 2".
 from __future__ import annotations
 
 from collections.abc import Hashable, Iterable, Sequence
-from importlib import import_module
 from typing import Any, ClassVar
 
 from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Stake
 from distlib.browser._board.displays.story import Story
+from distlib.browser._board.displays.tickets_state import (
+    aboard,
+    answers_to,
+    can_erase,
+    has_expired,
+    has_token,
+    is_fenced_out,
+    is_writing,
+    office,
+    tally_of,
+    wants_lock,
+    was_accepted,
+)
 from distlib.browser._board.tableaux.fairground import Attendant, Ending, Tally, fairground
 from distlib.browser._board.tableaux.pieces import Piece
 from distlib.node import World
-
-office: Any = import_module("distlib.consistency.leader_election.protocol")
 
 _OTHER = {"ann": "bob", "bob": "ann"}
 RIDERS = {"ann": "Rex", "bob": "Dolly"}
@@ -31,23 +41,13 @@ def _routine(name: str) -> tuple[str, ...]:
     return (*(f"deliver {link}" for link in links), f"timer {name}")
 
 
-def _is_refused(step: Happening) -> bool:
-    counter: Any = step.before.nodes["disk"]
-    return isinstance(step.subject, office.Write) and step.subject.token < counter.newest
-
-
-def _was_accepted(step: Happening) -> bool:
-    """Return whether the counter has already acknowledged the write that this step delivers."""
-    return ("disk", step.source, office.Written(step.subject.token)) in step.before.in_flight
-
-
-def _count(world: World) -> int:
-    counter: Any = world.nodes["disk"]
-    return int(counter.count)
-
-
 def _riders(count: int) -> str:
     return "1 rider" if count == 1 else f"{count} riders"
+
+
+def _sum(desk: str, value: int) -> str:
+    """Return the sum that a desk works out after reading `value`."""
+    return f"{value} + {RIDERS[desk]} = {value + 1}"
 
 
 def rider(desk: str, text: str = "{}", *, shade: int = 0, is_firm: bool = True) -> Entry:
@@ -66,7 +66,7 @@ class Tickets(Story):
 
     def timer(self, name: str, timer: Hashable) -> str:
         if isinstance(timer, int):  # a desk names this timer after the value that it read
-            return f"Count {RIDERS[name]}"
+            return f"Send {_sum(name, timer)}"
         return "Expire the key" if name == "lock" else ""  # a desk's retry would only do what “Resend” does
 
     def action(self, name: str, timer: Hashable, world: World) -> str:
@@ -86,12 +86,12 @@ class Tickets(Story):
         if name == "disk":
             return Label("set with key 1" if node.written else "")
         if self.is_erased(name, world):
-            return Label("hasn’t noticed", "wait")
+            return Label(f"can’t find {RIDERS[name]}", "bad")
         if node.done:
             return Label("finished", "good")
-        if not _has_token(node):
+        if not has_token(node):
             return Label("waiting for a key")
-        if _has_expired(name, world):
+        if has_expired(name, world):
             return Label(f"key {node.token} expired", "wait")
         return Label(f"has key {node.token}")
 
@@ -108,24 +108,34 @@ class Tickets(Story):
         if node.done:  # a desk knows only once the counter's reply has arrived
             return [rider(name, "{} is counted", shade=2)]
         if (value := self.value_read(name, world)) is not None:
-            return [rider(name, f"{_riders(value)} + " + f"{{}} = {value + 1}".replace(" ", "\N{NO-BREAK SPACE}"))]
+            return [rider(name, _sum(name, value))]
         return [rider(name, "Must count {}", is_firm=False)]
 
     def tableau(self, world: World) -> Iterable[Piece]:
         riders = [RIDERS[desk] for desk in dict.fromkeys(self.writers(world))]
-        ghosts = ["Ghost"] * (_count(world) - len(riders))
+        ghosts = ["Ghost"] * (tally_of(world) - len(riders))
         ending = self.ending(world)
         if ending == "stranded":
             riders = [rider for desk, rider in RIDERS.items() if self.is_erased(desk, world)]
         attendants = [self._attendant(desk, world) for desk in RIDERS]
-        return fairground(attendants, self.tally(world), ghosts if ending == "haunted" else riders + ghosts, ending)
+        seated = ghosts if ending == "haunted" else riders + ghosts
+        return fairground(attendants, self.tally(world), self._counted(world), seated, ending)
+
+    def _counted(self, world: World) -> Sequence[str]:
+        """Return the riders that the counter's value stands for, repeating a rider who was counted twice."""
+        writers = self.writers(world)
+        desks = [desk for desk in dict.fromkeys(writers) if not self.is_erased(desk, world)]
+        while len(desks) < tally_of(world):
+            desks.append(max(writers, key=writers.count))
+        return [RIDERS[desk] for desk in desks]
 
     def _attendant(self, name: str, world: World) -> Attendant:
         desk: Any = world.nodes[name]
-        key = desk.token if _has_token(desk) else 0
+        key = desk.token if has_token(desk) else 0
         is_refused = ("disk", name, office.Refused(key)) in world.in_flight
-        belief = self.value_read(name, world)
-        return Attendant(name.title(), key, _has_expired(name, world), belief, bool(desk.done), is_refused)
+        is_accepted = ("disk", name, office.Written(key)) in world.in_flight
+        belief = None if is_accepted else self.value_read(name, world)
+        return Attendant(name.title(), key, has_expired(name, world), belief, bool(desk.done), is_refused)
 
     def tally(self, world: World) -> Tally:
         """Return the counter's part in the tableau."""
@@ -159,6 +169,10 @@ class Tickets(Story):
                 return Label("Too late!", "bad")
         return Label("Done!", "good") if isinstance(message, office.Written) else Label(f"Key {message.token} is back")
 
+    def message_from(self, source: str, message: Any) -> Label:
+        label = self.message(message)
+        return label._replace(detail=_sum(source, message.count - 1)) if isinstance(message, office.Write) else label
+
     def explain(self, step: Happening) -> str:
         if step.name == "lock":
             return _explain_lock(step)
@@ -169,11 +183,11 @@ class Tickets(Story):
     def stake(self, world: World) -> Stake:
         if not office.nothing_lost(world):
             return Stake(f"{RIDERS[_OTHER[self.writers(world)[-1]]]} was counted, then erased.", "bad")
-        if _count(world) > aboard(world):
+        if tally_of(world) > aboard(world):
             return Stake("One rider was counted twice, but nobody was erased.", "wait")
-        if _count(world) == len(_OTHER):
+        if tally_of(world) == len(_OTHER):
             return Stake("Rex and Dolly are counted, and will get home tonight.")
-        if _count(world):
+        if tally_of(world):
             return Stake(f"Only {RIDERS[self.writers(world)[-1]]} is counted so far.", "wait")
         return Stake("Nobody is counted yet.", "wait")
 
@@ -196,7 +210,7 @@ class Tickets(Story):
         if desk.asks:
             return desk.asks[1].count - 1 if isinstance(desk.asks[1], office.Write) else None
         # The value is in a timer, which a world doesn't show, but the reply stays in flight, as it can be resent.
-        values = _answers(name, world)
+        values = answers_to(name, world)
         return values.pop() if len(values) == 1 else None
 
 
@@ -224,26 +238,26 @@ class _LateWrite(Tickets):
             "Yesterday’s key",
             "Get the tally to refuse a write.",
             "That’s fencing: once a newer key has set the tally, older keys can’t set it.",
-            _is_refused,
+            is_fenced_out,
         ),
         Experiment(
             "Room for two",
             "Get both riders counted.",
             "The second read came after the first write, so nobody was erased.",
-            lambda step: (_count(step.before), _count(step.after)) == (1, 2),
+            lambda step: (tally_of(step.before), tally_of(step.after)) == (1, 2),
         ),
         Experiment(
             "Yes, and also no",
             "Get the tally to accept a write, and later refuse the very same one.",
             "“Too late!” doesn’t prove that a write failed. If Ann starts over, she’ll count Rex twice.",
-            lambda step: _is_refused(step) and _was_accepted(step),
+            lambda step: is_fenced_out(step) and was_accepted(step),
         ),
     )
     hint = "Bob erases Rex if he reads 0 and Rex is counted after that. When must Ann’s “Set to 1” arrive?"
     on_loss = "A write that never arrives erases nobody: its sender gets no “Done!” and can retry."
     why = (
-        "You slipped Ann’s late write in after Bob had read 0, so his “Set to 1” erased Rex. Shutting out an old "
-        "key is called fencing, and this fence has a gap."
+        "You slipped Ann’s late write in after Bob had read 0, so his “0 + Dolly = 1” erased Rex. Shutting out an "
+        "old key is called fencing, and this fence has a gap."
     )
     boast = "Erase Rex? Not with my numbered keys."
     last_word = "He’s getting a much longer ride, at no extra charge."
@@ -251,29 +265,29 @@ class _LateWrite(Tickets):
     def action(self, name: str, timer: Hashable, world: World) -> str:
         """Let a desk repeat a request that the lock may have turned down."""
         lock: Any = world.nodes["lock"]
-        if name in _OTHER and _wants_lock(world.nodes[name]) and not lock.holder:
+        if name in _OTHER and wants_lock(world.nodes[name]) and not lock.holder:
             return "Ask again"
         return super().action(name, timer, world)
 
     def status(self, name: str, world: World) -> Label:
         desk: Any = world.nodes[name]
-        if name in _OTHER and desk.token and _wants_lock(desk) and not self.is_erased(name, world):
+        if name in _OTHER and desk.token and wants_lock(desk) and not self.is_erased(name, world):
             return Label("trying again")
         return super().status(name, world)
 
     def explain(self, step: Happening) -> str:
-        if step.name == "disk" and (_count(step.before), _count(step.after)) == (0, 1):
+        if step.name == "disk" and (tally_of(step.before), tally_of(step.after)) == (0, 1):
             other = _OTHER[str(step.source)]
-            if _can_erase(other, step.after):
+            if can_erase(other, step.after):
                 return f"No write has used a newer key, so this late one gets in. Nobody tells {other.title()}."
-        if isinstance(step.subject, office.Count) and not step.is_ignored and step.subject.count < _count(step.after):
+        if isinstance(step.subject, office.Count) and not step.is_ignored and step.subject.count < tally_of(step.after):
             return f"That answer is stale, but {step.name.title()} will add {RIDERS[step.name]} to it anyway."
         return super().explain(step)
 
     def stake(self, world: World) -> Stake:
-        if self.harm(world) or _count(world) >= len(_OTHER):
+        if self.harm(world) or tally_of(world) >= len(_OTHER):
             return super().stake(world)
-        note = self._after_a_write(world) if _count(world) else self._before_any_write(world)
+        note = self._after_a_write(world) if tally_of(world) else self._before_any_write(world)
         return Stake(note, "wait")
 
     def dead_end(self, world: World) -> str:
@@ -294,13 +308,13 @@ class _LateWrite(Tickets):
 
     def _before_any_write(self, world: World) -> str:
         """Say what the desks believe while the counter is at 0."""
-        if all(_is_writing(name, world) for name in _OTHER):
+        if all(is_writing(name, world) for name in _OTHER):
             return "Ann and Bob have both sent “Set to 1”."
         if all(self.value_read(name, world) == 0 for name in _OTHER):
             return "Ann and Bob both think that the count is 0."
-        if all(0 in _answers(name, world) for name in _OTHER):
+        if all(0 in answers_to(name, world) for name in _OTHER):
             return "Two riders, and the tally has said “0” twice."
-        if _has_expired("ann", world):
+        if has_expired("ann", world):
             return "Ann’s key has expired, but she carries on."
         return "Rex isn’t counted yet."
 
@@ -309,57 +323,18 @@ class _LateWrite(Tickets):
         first = self.writers(world)[-1]
         second = _OTHER[first]
         counted, clerk = RIDERS[first], second.title()
-        value, answers = self.value_read(second, world), _answers(second, world)
+        value, answers = self.value_read(second, world), answers_to(second, world)
         if value == 1 or answers == {1}:
             return f"{clerk}’s read included {counted}, so {counted} is safe."
         if not answers:
             return f"{counted} is counted, and {clerk}’s read will see that."
-        if not _can_erase(second, world):
+        if not can_erase(second, world):
             return f"Nobody is erased: {clerk} will be refused and will retry."
-        if _is_writing(second, world):
+        if is_writing(second, world):
             return f"The count is already 1, and {clerk} says “Set to 1”…"
         if value is None:
             return f"The count is 1, but the reply to {clerk} says 0."
         return f"The count is 1, but {clerk} still thinks it’s 0."
-
-
-def aboard(world: World) -> int:
-    """Return the number of riders on the wheel. A rider gets on when the counter accepts their desk's write."""
-    return len({desk for _, desk, message in world.in_flight if isinstance(message, office.Written)})
-
-
-def _wants_lock(desk: Any) -> bool:
-    return bool(desk.asks) and isinstance(desk.asks[1], office.Acquire)
-
-
-def _has_token(desk: Any) -> bool:
-    return desk.done < desk.jobs and not _wants_lock(desk)
-
-
-def _is_writing(name: str, world: World) -> bool:
-    desk: Any = world.nodes[name]
-    return bool(desk.waits_for(office.Write, desk.token))
-
-
-def _answers(name: str, world: World) -> set[int]:
-    """Return the values that the counter has sent to a desk under that desk's current key."""
-    desk: Any = world.nodes[name]
-    replies = [message for _, _, message in world.in_flight if isinstance(message, office.Count)]
-    return {reply.count for reply in replies if reply.token == desk.token and _has_token(desk)}
-
-
-def _can_erase(name: str, world: World) -> bool:
-    """Return whether a desk has been sent a 0 under a key newer than that of the last accepted write."""
-    desk: Any = world.nodes[name]
-    counter: Any = world.nodes["disk"]
-    return 0 in _answers(name, world) and desk.token > counter.newest
-
-
-def _has_expired(name: str, world: World) -> bool:
-    """Return whether a desk is working with a token whose lease has ended."""
-    desk: Any = world.nodes[name]
-    lock: Any = world.nodes["lock"]
-    return desk is not None and _has_token(desk) and (lock.holder, lock.token) != (name, desk.token)
 
 
 def _explain_lock(step: Happening) -> str:
@@ -392,7 +367,7 @@ def _explain_desk(step: Happening) -> str:
         case "again":
             return f"The booth keeps no waiting list, so {clerk} sends a new request."
     saw = step.subject  # a desk names its remaining timer after the value that it read
-    return f"{clerk} saw {saw} and adds {RIDERS[step.name]}, so the envelope says “Set to {saw + 1}”."
+    return f"{clerk}’s “Set to {saw + 1}” will replace whatever is on the tally."
 
 
 def _explain_counter(step: Happening) -> str:
@@ -404,14 +379,14 @@ def _explain_counter(step: Happening) -> str:
         if request.token > 1:
             return f"It answers 0. Nothing has been set yet, and {clerk} is only looking."
         return "It answers 0, because no rider has been counted yet."
-    if _is_refused(step):
+    if is_fenced_out(step):
         return f"Boing! Key {request.token} is too old to set the tally. Nobody is erased, and {clerk} must retry."
     if request.token == counter.written:
         return "It has seen this write before, so it only repeats its answer."
     if request.count <= counter.count:
         new, old = RIDERS[str(step.source)], RIDERS[_OTHER[str(step.source)]]
         return f"Key {request.token} is the newest, so the tally obeys: {new} replaces {old}."
-    if _has_expired(str(step.source), step.before):
+    if has_expired(str(step.source), step.before):
         return f"{clerk}’s key has expired, but no write has used a newer one, so this write gets in."
     return f"{RIDERS[str(step.source)]} is counted. No older key can set the tally now."
 

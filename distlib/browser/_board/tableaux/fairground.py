@@ -37,7 +37,7 @@ _ON_FOOT = {"Rex": picture("dog"), "Dolly": picture("horse")}
 _SEATED = {"Rex": picture("dog-face"), "Dolly": picture("horse-face"), "Ghost": _GHOST}
 _CRIES = {"Rex": "Awoooo!", "Dolly": "Neigh?!", "Ghost": "Wheee!"}
 _SIDES = {"Ann": -1, "Rex": -1, "Bob": 1, "Dolly": 1}
-_HUB_X, _HUB_Y, _RADIUS, _TALLY_X = -34, -82, 62, 84
+_HUB_X, _HUB_Y, _RADIUS, _TALLY_X = -40, -82, 62, 90
 _CABINS: Sequence[Colour] = ("red", "blue", "green", "gold")
 _SPOKES = "M-62 0H62M0-62V62M-44-44L44 44M44-44L-44 44"
 _PICKETS = "".join(f"M{x} 4v-46l5-8l5 8v46z" for x in range(-35, 35, 15)) + box(0, -6, 76, 6, 1) + box(0, -30, 76, 6, 1)
@@ -52,27 +52,36 @@ _DIGITS = (
 """The points through which a pen draws each digit, which unlike a sign has no paper behind it."""
 
 
-def fairground(attendants: Sequence[Attendant], tally: Tally, riders: Sequence[str], ending: Ending) -> Iterator[Piece]:
-    """Yield the scene. `riders` are on the wheel in the order of boarding, and any that is left behind comes first."""
+def fairground(
+    attendants: Sequence[Attendant], tally: Tally, counted: Sequence[str], riders: Sequence[str], ending: Ending
+) -> Iterator[Piece]:
+    """Yield the scene.
+
+    The tally's number stands for the riders in `counted`. `riders` are on the wheel in the order of boarding, and any
+    that is left behind comes first.
+    """
     is_night = ending in ("stranded", "haunted")
     if is_night:
         yield from _night()
     seated = riders[:1] if is_night else () if ending else riders
     yield from _wheel(seated, 135 if is_night else 90 * len(riders))
     yield from _tally(tally, is_night=is_night)
+    yield from _faces(counted)
+    if ending == "stranded":
+        yield from _knocked_off(riders[0])
     for rider, walking in _ON_FOOT.items():
         if rider not in seated:
             side = _SIDES[rider]
-            yield Prop(walking, 8 + 142 * side, 6, 58, key=rider, is_flipped=(side > 0) == (ending == "stranded"))
+            yield Prop(walking, 11 + 145 * side, 6, 58, key=rider, is_flipped=(side > 0) == (ending == "stranded"))
     for attendant in attendants:
-        yield from _at_closing_time(attendant.name, ending) if ending else _at_work(attendant, tally.value)
+        yield from _at_closing_time(attendant.name, ending, seated) if ending else _at_work(attendant, tally.value)
     if is_night:
         yield Sign(_CRIES[riders[0]], -140, -132, "wait", 24, turn=-8, motion="shake", key="cry")
     elif ending:
-        yield Prop(_SPARKLES, _TALLY_X, -122, 44, motion="bounce")
+        yield Prop(_SPARKLES, _TALLY_X + 42, -128, 40, motion="bounce")
     elif any(attendant.is_refused for attendant in attendants):
         yield Prop(_ENVELOPE, 44, -22, 38, turn=-35, motion="shake")
-        yield Sign("Boing!", _TALLY_X, -128, "bad", 22, turn=-8, motion="shake")
+        yield Sign("Boing!", -14, -52, "bad", 22, turn=-8, motion="shake")
 
 
 def _digit(value: int, colour: Colour, x: float, y: float, size: float, key: str) -> Piece:
@@ -105,9 +114,10 @@ def _wheel(riders: Sequence[str], turn: float) -> Iterator[Piece]:
 
 
 def _tally(tally: Tally, *, is_night: bool) -> Iterator[Piece]:
-    yield Shape(box(0, 2, 12, 66) + box(0, -56, 64, 66, 10), "red", _TALLY_X)
-    yield Shape(box(0, -62, 52, 54, 6), "black", _TALLY_X)
-    yield _digit(tally.value, "gold", _TALLY_X, -89, 2.1, "count")
+    yield Shape(box(0, 2, 12, 66) + box(0, -54, 92, 108, 10), "red", _TALLY_X)
+    yield Shape(box(0, -110, 82, 47, 6), "black", _TALLY_X)
+    yield Shape(box(0, -59, 82, 47, 6), "white", _TALLY_X)
+    yield _digit(tally.value, "gold", _TALLY_X, -133, 1.9, "count")
     if is_night or not (tally.notice or tally.fenced_key):
         return
     yield Shape(_PICKETS, "wood", _TALLY_X, motion="bounce")
@@ -118,6 +128,21 @@ def _tally(tally: Tally, *, is_night: bool) -> Iterator[Piece]:
     yield Shape(disc(-7, -21, 12) + "M0-24h19v13h-5v-7h-14z", "gold", _TALLY_X)
     yield Shape(disc(0, -21, 24) + "M17-38L-17-4", "red", _TALLY_X, width=4)
     yield _digit(tally.fenced_key, "black", _TALLY_X - 7, -21, 0.95, "fenced key")
+
+
+def _faces(counted: Sequence[str]) -> Iterator[Piece]:
+    """Yield a face on the tally for each rider that its number stands for."""
+    size = min(46, 84 // max(len(counted), 1))
+    for place, rider in enumerate(counted):
+        x = _TALLY_X + size * (place - (len(counted) - 1) / 2)
+        yield Prop(_SEATED[rider], x, size / 2 - 83, size, key=f"{rider} on the tally", motion="bounce")
+
+
+def _knocked_off(rider: str) -> Iterator[Piece]:
+    """Yield an erased rider's face as it flies off the tally."""
+    yield Shape("M50-112q6-16 20-24M54-94q8-16 22-24", "gold", _TALLY_X, width=4)
+    yield Shape(disc(0, 0, 27), "white", 192, -143)
+    yield Prop(_SEATED[rider], 176, -159, 46, turn=135, key=f"{rider} on the tally", motion="shake")
 
 
 def _at_work(attendant: Attendant, count: int) -> Iterator[Piece]:
@@ -148,9 +173,11 @@ def _key(attendant: Attendant, x: float) -> Iterator[Piece]:
     yield _digit(attendant.key, "black", x, -98, 1.25, f"number on {key}")
 
 
-def _at_closing_time(name: str, ending: Ending) -> Iterator[Piece]:
+def _at_closing_time(name: str, ending: Ending, seated: Sequence[str]) -> Iterator[Piece]:
     side = _SIDES[name]
-    if ending == "stranded":
+    if ending == "stranded" and _SIDES[seated[0]] == side:
+        yield Person(name, 208 * side, 6, "shrug", "shocked", is_flipped=side > 0, motion="shake")
+    elif ending == "stranded":
         yield Person(name, 208 * side, 6, "walk", "happy", is_flipped=side < 0)
     elif ending == "haunted":
         yield Shape(f"M{170 * side}-56L{_HUB_X + 20}{-150 + 30 * side}l-40 {-60 * side}z", "gold", is_faint=True)
