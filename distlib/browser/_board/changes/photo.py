@@ -145,7 +145,7 @@ class _Acknowledgement(Photo):
         if phone.data.value:
             return "Ann wants the photo gone.", "good"
         if not laptop.data.value and not is_in_flight:
-            return "It worked: no copy can reach the phone.", "good"
+            return "No copy can reach the phone now.", "wait"
         if phone.data.time:
             return "The tombstone is standing guard.", "good"
         return "The phone is spotless. Party? What party?", "wait"
@@ -285,7 +285,7 @@ class _FileNames(Photo):
         elif _RENAMED in laptop.files:
             note, tone = "The photo has a second name.", "wait"
         elif laptop.tombstones:
-            note, tone = "It worked: both devices block it.", "good"
+            note, tone = "Both devices now block party.jpg.", "wait"
         else:
             note, tone = "The tombstone is standing guard.", "good"
         return dignity(note, tone, len(laptop.files))
@@ -317,7 +317,7 @@ _HOTFIXES = (
         boast="No more tidying. That name is banned for life.",
         last_word="That’s a different photo. Of an identical lampshade.",
         star=1,
-        rule="Tombstones stay forever and block photos by name. The laptop never overwrites a file: it keeps both.",
+        rule="Tombstones stay forever and block photos by name. If a name is taken, the laptop picks a new one.",
         so_far="Ann synced party.jpg and then deleted it. Neither message has reached the laptop yet.",
         why=(
             "You duplicated the photo, so the laptop renamed the second copy, and no tombstone had that name. "

@@ -161,7 +161,7 @@ _FLAWS = {
         "can change anything that isn’t signed."
     ),
     "serial": (
-        "Mal kept {vote} from Bob last week, so Bob has never seen it, and counts it today. Rejecting duplicates "
+        "Mal hid {vote} from Bob last week, so Bob has never seen it, and counts it today. Rejecting duplicates "
         "doesn’t tell you which week a vote belongs to."
     ),
 }
@@ -245,7 +245,7 @@ def _draft(election: str, check: str) -> Draft:
 
 BLUEPRINTS = {
     "a majority with a liar": Blueprint(
-        goal="Never spend a coin twice. If all but one agree, they must win.",
+        goal="Never spend a coin twice, and don’t give any voter a veto.",
         premise="Each week brings a new coin and a new poll. Votes are signed, but can be late.",
         decisions=(
             Decision(

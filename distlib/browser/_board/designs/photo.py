@@ -142,7 +142,7 @@ class _Numbers(Photo):
     def status(self, name: str, world: World) -> Label:
         node: Any = world.nodes[name]
         if name == "a" and node.record == "count":
-            return Label(f"lets in only #{node.count + 1} and up", "good")
+            return Label(f"refuses photos up to #{node.count}", "good")
         return Label(f"blocks {_listed(node.tombstones)}", "good") if node.tombstones else Label("no tombstone")
 
     def entries(self, name: str, world: World) -> Sequence[Entry]:
@@ -164,7 +164,7 @@ class _Numbers(Photo):
             ghost=_print(max(sent)) if sent else None,
             is_binned=_PARTY in phone.deleted and _NUMBERS[_PARTY] not in phone.tombstones,
             is_gone_for_good=counts and not phone.album and _is_gone(world),
-            door_policy=f"Only #{phone.count + 1} and up!" if counts else "",
+            door_policy="No old photos!" if counts else "",
         )
 
     def message(self, message: Any) -> Label:
@@ -251,7 +251,7 @@ _ENDINGS: dict[str, dict[str, Any]] = {
             _HELD,
             *_DELETED,
             Move(f"timer a {_THUMB}", "Ann deletes #2 as well. The phone keeps only its count: 2 photos taken."),
-            Move(_OLD_SYNC, "The old sync arrives. The phone lets in only #3 and up, so it turns #1 away."),
+            Move(_OLD_SYNC, "The old sync arrives. The phone has counted past #1, so it turns that old photo away."),
         ),
         "why": (
             "The phone took #1 and #2 itself. If either is missing, Ann must have deleted it, so the phone needs no "

@@ -95,7 +95,7 @@ class Photo(Story):
     )
     hint = "The tombstone blocks the laptop’s copy. Does it matter which device syncs first?"
     why = (
-        "You made the phone tidy its tombstone away before the laptop had seen it. The phone then "
+        "The phone tidied its tombstone away before the laptop had seen it. Then the phone "
         "mistook the laptop’s old copy for a new photo. Engineers call this zombie data."
     )
     boast = "Deleted means deleted. Nobody will ever see Ann in that lampshade again."
@@ -205,7 +205,7 @@ class Photo(Story):
         if phone.data.value:
             return "Ann wants the photo gone.", "good"
         if not is_copied:
-            return "It worked: no copy is left anywhere.", "good"
+            return "No copy is left anywhere.", "wait"
         if phone.data.time:
             return "The tombstone is standing guard.", "good"
         if not _has_photo("b", world):  # the player may have lost the only copy

@@ -84,7 +84,7 @@ def _tombstone(inscription: str, owner: str, x: float, y: float) -> Iterator[Pie
 
 
 def _phone(scene: Party) -> Iterator[Piece]:
-    yield Shape(box(0, 4, 96, 138, 14), "purple", _PHONE)
+    yield Shape(box(0, 4, 96, 138, 14), "blue", _PHONE)
     yield Shape(box(0, -10, 82, 112, 6), "white", _PHONE)
     yield Shape("M-10-128h20M-3-3h6", "white", _PHONE, width=4)
     if scene.is_back:
@@ -102,7 +102,7 @@ def _phone(scene: Party) -> Iterator[Piece]:
 
 def _laptop(laptop: Device, *, is_caption_hidden: bool) -> Iterator[Piece]:
     yield Shape("M-62-14V4M62-14V4M-76-16H76", "wood", _LAPTOP, width=8)
-    yield Shape(box(0, -28, 150, 104, 9), "blue", _LAPTOP)
+    yield Shape(box(0, -28, 150, 104, 9), "purple", _LAPTOP)
     yield Shape(box(0, -35, 136, 90), "white", _LAPTOP)
     yield Shape("M-72-30H72l9 10H-81z", "stone", _LAPTOP)
     if laptop.tombstone and not laptop.prints:
