@@ -124,7 +124,7 @@ TAKEAWAYS = {
         "Byzantine faults",
         "Mal stands for a server that has been hacked or has gone haywire. A majority copes with crashes, but "
         "surviving one liar on an unreliable network takes four servers and a quorum of three. In general, tolerating "
-        "f liars takes 3f + 1 servers. PBFT and many blockchains are built on that arithmetic.",
+        "f liars takes 3f + 1 servers. Many blockchains are built on that arithmetic.",
     ),
     "back from the dead": Takeaway(
         "Tombstones",
