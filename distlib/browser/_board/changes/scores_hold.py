@@ -226,7 +226,7 @@ ON_HOLD = Change(
     hint="A fan on hold posts nonsense. Whose post would be accepted, and whose call must therefore arrive last?",
     why=(
         "The call that arrived last was the older one, so the reporter put the lease holder on hold. That fan’s lease "
-        "was valid, so the nonsense went up. Real caches serve error pages to everybody in the same way."
+        "was valid, so the nonsense went up. The scoreboard is a cache, and real ones store error pages too."
     ),
     star=2,
     display=_Holding(),

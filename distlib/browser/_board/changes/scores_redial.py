@@ -246,12 +246,12 @@ REDIAL = Change(
     title="Never give up",
     boast="Lose a call, and we redial. Nothing distracts us until we get an answer!",
     last_word="Nobody gave up. I’d like that noted.",
-    rule="Callers now redial until they get an answer. Meanwhile, incoming calls wait.",
-    so_far="Ann has dialled the reporter. You may lose one message.",
+    rule="Ann and the scoreboard now redial until answered. Neither picks up while making a call.",
+    so_far="Ann has dialled the reporter. The scoreboard can ring Ann to check on her.",
     hint="Ann can’t pick up while she’s ringing somebody. Who does she ring last, and could that line be busy too?",
     why=(
-        "You got Ann and the scoreboard ringing each other. Neither picks up until its own call is answered, so "
-        "both wait forever. A circular wait like this is called a deadlock."
+        "You got Ann and the scoreboard ringing each other. Redialling is fine, but refusing to pick up isn’t: each "
+        "waits forever for the other. A circular wait like this is called a deadlock."
     ),
     star=1,
     display=Ringing(),

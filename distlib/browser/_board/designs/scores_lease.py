@@ -221,9 +221,8 @@ _ENDINGS: dict[str, dict[str, Any]] = {
             Move("deliver cache>r1 _Hit", f"{NEW}! Ann can stop humming."),
         ),
         "why": (
-            f"Only an older lease ever hears “{ERROR}”, and the scoreboard refuses posts from older leases, so "
-            "neither nonsense nor an old score gets in. A number that shuts out earlier holders is called a "
-            "fencing token."
+            "No stampede: the older lease goes on hold. No nonsense or old score either, because the scoreboard "
+            "refuses posts from older leases. A number that shuts out earlier holders is called a fencing token."
         ),
         "last_word": "Checking tickets at the door. At a football ground! Who’d have thought?",
     },
@@ -240,7 +239,7 @@ def _draft(drops: str, checks: str) -> Draft:
 BLUEPRINTS = {
     "a page for two, for a while": Blueprint(
         goal="Get Bob the score. Don’t let nonsense or an old score stick.",
-        premise="Bob calls too, so the hold music is back. Fans post whatever they hear. Messages can be late or lost.",
+        premise="Hold music prevents a stampede, but fans post whatever they hear. Messages can be late or lost.",
         decisions=(
             Decision(
                 "drops",

@@ -274,14 +274,14 @@ def _draft(calling: str, crossing: str) -> Draft:
 BLUEPRINTS = {
     "a page for two": Blueprint(
         goal="Get the score up.",
-        premise="If a check finds that Ann has gone home, Bob takes over. Any message can be slow or lost.",
+        premise="Fix lost calls first, then the deadlock. Messages can be slow or lost. If Ann leaves, Bob takes over.",
         decisions=(
             Decision(
                 "calling",
-                "What breaks the silence?",
+                "What makes up for a lost call?",
                 (
                     Option("repeat", "The reporter repeats every answer", "Ann needs to dial only once.", "person"),
-                    Option("retry", "Ann redials until answered", "Her line stays busy all that time.", "phone"),
+                    Option("retry", "Ann redials until answered", "That could take a lot of calls.", "phone"),
                     Option("thrice", "Ann dials three times", "Any more would pester the reporter.", "ban"),
                 ),
                 (

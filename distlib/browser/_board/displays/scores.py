@@ -49,9 +49,13 @@ def _is_abandoned(name: str, world: World) -> bool:
 
 
 def _loose_end(world: World) -> str:
-    """Return a hint about Ann's in-flight query, once Bob has been told to wait."""
-    is_ringing = has_called("r1", world) and not (_has_ann_hung_up(world) or _has_sent(world, site.Row))
-    return "Could her last call still save Bob?" if is_ringing and "Bob" in told(world, site.Wait) else ""
+    """Return a hint about the message that delays the win, once Bob has been told to wait."""
+    if "Bob" not in told(world, site.Wait):
+        return ""
+    if not has_called("r1", world):
+        return "Could “Your turn” wake her?"
+    is_ringing = not (_has_ann_hung_up(world) or _has_sent(world, site.Row))
+    return "Could her last call still save Bob?" if is_ringing else ""
 
 
 def lease_clock(world: World) -> list[Entry]:
@@ -277,8 +281,8 @@ class Leased(Scores):
             hint="Bob can’t get the lease while Ann has it. If her time runs out, does she hang up?",
             headline="Stampede!",
             why=(
-                "A lease expired, but its holder wasn’t told, so both fans called. The scoreboard is a cache: it "
-                "stores the score, sparing the reporter. When it’s blank and callers pile up, that’s a cache stampede."
+                "A lease expired, but its holder wasn’t told, so both fans called. Now imagine a thousand fans. "
+                "When everybody rushes to fetch the same missing answer, that’s called a stampede."
             ),
             last_word="Only one of them had the lease. The other merely believed it.",
             rule="Only one fan at a time gets a lease to call.",
@@ -297,6 +301,7 @@ class Leased(Scores):
             rule="There are only two fans, and a request is refused with “Wait” only while the lease is taken.",
             display=_QueuingBehindHimself(),
             dead_end=no_second_request,
+            flaw="If Bob asks twice, his first request can win the lease, so his second is refused.",
         ),
         Guarantee(
             "Ann can never lock Bob out for good.",

@@ -127,7 +127,7 @@ class Scores(Story):
         if name == "r2" and self.harm(world):
             return Label("still waiting", "bad")
         if is_fetching(name, world):
-            return Label(f"has the {self.permit}" if holder_of(world) == FANS[name] else "calling", "wait")
+            return Label(f"has the {self.permit}") if holder_of(world) == FANS[name] else Label("calling", "wait")
         return _STATES.get(node.state) or _WAITING[name]
 
     def tableau(self, world: World) -> Iterable[Piece]:
@@ -137,9 +137,10 @@ class Scores(Story):
     def fan(self, name: str, world: World) -> Fan:
         """Return a fan's part in the tableau."""
         doing = self.doing(name, world)
+        is_cut_off = doing == "dialling" and not has_called(name, world)
         if holder_of(world) == FANS[name]:
-            return Fan(doing, "valid" if self.has_had_turn(name, world) else "")
-        return Fan(doing, "expired" if doing in ("dialling", "talking", "on hold") else "")
+            return Fan(doing, "valid" if self.has_had_turn(name, world) else "", is_cut_off=is_cut_off)
+        return Fan(doing, "expired" if doing in ("dialling", "talking", "on hold") else "", is_cut_off=is_cut_off)
 
     def has_had_turn(self, name: str, world: World) -> bool:
         """Return whether the lock or a lease has reached a fan."""

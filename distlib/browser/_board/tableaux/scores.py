@@ -51,6 +51,7 @@ class Fan:
     ticket: Literal["", "valid", "expired"] = ""
     number: int = 0
     says: str = ""
+    is_cut_off: bool = False
 
 
 @dataclass(frozen=True)
@@ -82,7 +83,7 @@ _ACTS: dict[Doing, tuple[Pose, Mood, Picture | None, str]] = {
     "waiting": ("shrug", "worried", None, ""),
     "refused": ("sit", "suspicious", None, ""),
     "dialling": ("phone", "calm", _RECEIVER, "Ring, ring…"),
-    "talking": ("phone", "happy", _RECEIVER, ""),
+    "talking": ("phone", "calm", _RECEIVER, ""),
     "on hold": ("phone", "silly", _RECEIVER, "La la la…"),
     "ringing the board": ("phone", "smug", _RECEIVER, ""),
     "cheering": ("cheer", "happy", None, ""),
@@ -109,7 +110,7 @@ def ground(ann: Fan, bob: Fan, board: Scoreboard, gag: Gag = "") -> Iterator[Pie
     yield from _scoreboard(board, gag)
     yield from _reporter(fans, gag)
     for name, fan in fans.items():
-        yield from _phone_line(name, fan, is_cut=gag == "cut off")
+        yield from _phone_line(name, fan, is_cut=fan.is_cut_off or gag == "cut off")
     if gag == "two Bobs":
         yield from _fan("Ann", ann, "")
         yield from _two_bobs()
@@ -192,7 +193,7 @@ def _reporter(fans: dict[str, Fan], gag: Gag) -> Iterator[Piece]:
 
 
 def _phone_line(name: str, fan: Fan, *, is_cut: bool) -> Iterator[Piece]:
-    """Yield a fan's telephone cord, which is dashed until the reporter picks up."""
+    """Yield a fan's telephone cord, which is dashed and stops short of the desk until the reporter picks up."""
     start, key = _PLACES[name] + (26 if name == "Ann" else -26), f"{name}’s line"
     if fan.doing == "ringing the board":
         cord = f"M{start} -52Q{start} -4 {_BOARD} -16"
@@ -200,7 +201,10 @@ def _phone_line(name: str, fan: Fan, *, is_cut: bool) -> Iterator[Piece]:
     elif fan.doing in ("dialling", "talking", "on hold"):
         low = 10 if name == "Ann" else 4
         cord = f"M{start} -52Q{start - 8} {low} {start + 24} {low}"
-        cord += "q14 0 16-14m5-5l5-7m1 14l8-1m-22-9l-2-8" if is_cut else f"H{_DESK - 30}q12 0 20-16"
+        if is_cut:
+            cord += "q14 0 16-14m5-5l5-7m1 14l8-1m-22-9l-2-8"
+        else:
+            cord += "h44" if fan.doing == "dialling" else f"H{_DESK - 30}q12 0 20-16"
         yield Shape(cord, _COLOURS[name], width=4, is_dashed=fan.doing == "dialling" and not is_cut, key=key)
 
 
