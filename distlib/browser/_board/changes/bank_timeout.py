@@ -184,7 +184,7 @@ class _Withdrawal(Request):
         if state_of(OFFICE, world) == tpc.COMMITTED:
             return "Head office has said “Go”, so it will refuse to let Cat leave."
         if awaited(world) == TELLERS[CAT] and not _is_crossed_out(world):
-            return "Dan’s yes is in, so Cat’s will bring “Go” before it can be crossed out."
+            return "Dan’s yes is in, so Cat’s yes will trigger “Go” before she can withdraw it."
         return super().dead_end(world)
 
     def status(self, name: str, world: World) -> Label:
@@ -211,7 +211,7 @@ class _Withdrawal(Request):
             if before:
                 return "Too late! It has already said “Go”, and says so again."
             if _is_too_early(step.after):
-                return "Nice try, but it refuses: until her yes arrives, there’s nothing to cross out."
+                return "Nice try, but head office can’t cross out a yes that hasn’t arrived."
             if step.is_ignored:
                 return "It has already crossed out her yes."
             return "It crosses out her yes, and lets her go."

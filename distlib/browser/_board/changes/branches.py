@@ -253,7 +253,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             title="Share one marker",
             star=1,
             rule="Friends add late money until the marker arrives. The marker goes from Bob to Cat to Ann.",
-            so_far="Ann and Cat have counted, so Bob’s $20 will be late, whichever of them he pays.",
+            so_far="Ann and Cat have counted, so Bob’s $20 is late money, whichever one he pays.",
             why=(
                 "Bob’s $20 went straight to Ann, but his marker went through Cat. One overtook the other, so Ann "
                 "was wrong about whether he had counted it. A marker protects only its own route, or “channel”."

@@ -189,7 +189,7 @@ class _Updating(Numbers):
             return f"{sent} Off he goes, with the ring." if dinner_of(new) else sent
         if step.subject == RESTART:
             if not old.texts_sent:
-                return "Bob’s phone restarts with new emoji. It hasn’t texted yet, so it’s still on #1."
+                return "Bob’s phone restarts with new emoji. He hasn’t texted, so his next is still #1."
             news = "Bob’s phone restarts with new emoji, and counts from #1 again."
             return f"{news} But “Got it” has already gone out as #2." if old.last_sent > 1 else news
         if step.name == "bob" and not step.is_ignored and new.is_typing():

@@ -215,15 +215,15 @@ class _OneDesk(PizzaOrder):
     def dead_end(self, world: World) -> str:
         big, small = (tpc.states(world).get(order, {}).get(MANAGER) for order in (BIG, SMALL))
         if _has_read(tpc.Decision(SMALL, tpc.COMMITTED), world):
-            return "Alice’s only “Go ahead” is used up, and he ignores duplicates."
+            return "He has already read Alice’s “Go ahead”, and he ignores duplicates."
         if has_refused(SMALL, world):
             return "He has refused the $10 order, so Alice will never say “Go ahead”."
         if big == tpc.ABORTED or has_refused(BIG, world):
             return "He has got rid of the $1,000 order, and he ignores duplicates."
         if big and not small:
-            return "While $1,000 fills the desk, Alice can’t hear “$10 ready”."
+            return "The $1,000 order fills his desk, so he can’t send “$10 ready”."
         if _has_read(tpc.Decision(BIG, tpc.ABORTED), world):
-            return "“Cancel” is used up, and you needed it to clear his desk."
+            return "He has read “Cancel” too soon. You needed it to clear his desk."
         return ""
 
     def message(self, message: Any) -> Label:
@@ -279,7 +279,7 @@ def _explain_desk(step: Happening) -> str:
     if step.subject.state == tpc.COMMITTED:
         return f"He pays the order on his desk: {_price(on_desk)}."
     if on_desk != step.subject.transfer:
-        return "Alice meant the $1,000 order, but the $10 one reached him first, so he bins that."
+        return "Alice cancelled the $1,000 order, but he bins the $10 one, which arrived first."
     return f"He sweeps the {_price(on_desk)} order off his desk."
 
 

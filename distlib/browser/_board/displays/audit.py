@@ -91,7 +91,7 @@ def logbook(moved_at: str, shade: int, *, has_crown: bool) -> Entry:
 
 
 def last_line(moved_at: str, *, has_crown: bool) -> str:
-    """Return the move that a guard has logged, as the guard would announce it, or an empty string."""
+    """Return a guard's last logbook entry as a short caption, or an empty string if there is none."""
     return moved_at and f"{'Arrived' if has_crown else 'Left'} {moved_at}"
 
 

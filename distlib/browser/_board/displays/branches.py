@@ -173,7 +173,7 @@ class Friends(Story):
         return Stake(note, tone, [("Total", f"{addition} = ${counts + late}")])
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        """Return a friend's balance until it has been recorded, and then the count. Ann also has any pet."""
+        """Return a friend's current balance, or the count once recorded. For Ann, add the pet, if any."""
         node: Any = world.nodes[name]
         shade = [*self.names].index(name)
         if node.recorded is None:
@@ -228,7 +228,7 @@ class _Markers(Friends):
         friend = self.name(step.name)
         match step.subject:
             case snapshot.Money(amount=amount) if node.recorded is None:
-                return f"Money doesn’t start a count, so it just goes into {friend}’s piggy bank."
+                return f"Money doesn’t trigger a count, so it just goes into {friend}’s piggy bank."
             case snapshot.Money(amount=amount) if _is_open(step.name, step.before):
                 payer = self.name(PAYERS[step.name])
                 return f"It came before {payer}’s marker, so {payer} didn’t count it. {friend} adds it."
@@ -357,7 +357,7 @@ class _Savings(_Markers):
                 "Bob counted the $20 before he mailed it, and Cat added it again. She had a clue: his marker arrived "
                 "before the money."
             ),
-            flaw="Adding it after the marker makes $320.",
+            flaw="Adding money that follows the marker makes $320.",
             last_word="Think of it as a very tall puppy.",
             rule="If money reaches Cat after she has counted, she adds it to the total.",
             display=_WithAllLateMoney(),

@@ -50,7 +50,7 @@ class Diner(NamedTuple):
 
 
 def evening_out(bob: Diner, ann: Diner, gag: Gag, *, have_split: bool) -> Iterator[Piece]:
-    """Yield the scene, which sets the `gag` up until the friends have split up, and then plays it."""
+    """Yield the scene: the set-up for the `gag` or, once the friends have split up, its punchline."""
     if have_split and gag == "avalanche":
         return _sushi_avalanche()
     if have_split and gag == "proposal":
@@ -121,7 +121,7 @@ def _phone_position(diner: Diner) -> float:
 
 
 def _phone(diner: Diner) -> Iterator[Piece]:
-    """Yield a giant phone with a row for each sender. Each part hides the legs of the sender above it."""
+    """Yield a giant phone with a row for each sender. Each sender's legs are hidden by the part below."""
     x, case, owner = _phone_position(diner), _CASES[diner.name], diner.name
     yield Shape(box(0, 4, 86, 134, 12), case, x, key=f"{owner}’s phone")
     for (sender, text), y in zip(diner.texts.items(), (-72, -24), strict=True):
