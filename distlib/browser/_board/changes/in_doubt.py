@@ -180,7 +180,7 @@ class _Rebound(Wedding):
 
     def dead_end(self, world: World) -> str:
         if state_of("p1", world) == tpc.COMMITTED:
-            return "Ann has read “Married”, so no “It’s off” can send her to Dan now."
+            return "Ann has read “Married”, so “It’s off” can no longer make her elope."
         return "Ann eloped before saying “I do”, so she can’t marry Bob too." if _has_married_dan(world) else ""
 
     def message(self, message: Any) -> Label:

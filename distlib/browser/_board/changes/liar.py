@@ -179,7 +179,7 @@ class _Framing(Liar):
         if self.harm(world):
             return Stake("A majority of one, with a spotless record.", "bad")
         if cat.bought:
-            return Stake(f"The coin has gone on a {cat.bought}.", "good")
+            return Stake(f"Cat spent the coin on a {cat.bought}.", "good")
         if "liar" not in cat.voters:
             return Stake("You’re banned, and so is your pony.", "good")
         if cat.voters == ["liar"]:

@@ -173,7 +173,7 @@ class _SecondThoughts(RollCall):
         if len(acrobats_who_are(tpc.ABORTED, world)) == len(ACROBATS):
             return super().dead_end(world)
         if any(not has_sent_yes(name, world) for name in acrobats_who_are(tpc.ABORTED, world)):
-            return "One acrobat left without calling “Ready!”, so there will never be two ticks."
+            return "One acrobat left without calling “Ready!”, so the list can’t get both ticks."
         if not ringmaster.missing and state_of(RINGMASTER, world) == tpc.ABORTED:
             return "The ringmaster has put his list away, so he won’t shout “Go!”"
         return "Nobody can be sent home now, so both acrobats will swing out."

@@ -140,8 +140,8 @@ class _Checking(Scores):
         if node_of("cache", world).pages:
             return "The score is up, so nobody needs a turn any more."
         if any(node_of(name, world).state == "served" for name in FANS):
-            return "A fan has heard the score. Only one who is still on the phone can get stuck."
-        return "Stranding a fan takes a lost call and a check, and you have too few left."
+            return "A fan already has the score, and fans can only get stuck while on the phone."
+        return "You don’t have enough checks or message losses left to strand a fan."
 
     def message(self, message: Any) -> Label:
         labels = {

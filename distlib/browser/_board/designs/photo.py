@@ -251,7 +251,7 @@ _ENDINGS: dict[str, dict[str, Any]] = {
             _HELD,
             *_DELETED,
             Move(f"timer a {_THUMB}", "Ann deletes #2 as well. The phone keeps only its count: 2 photos taken."),
-            Move(_OLD_SYNC, "The old sync arrives. The phone has counted past #1, so it turns that old photo away."),
+            Move(_OLD_SYNC, "The old sync arrives. The phone’s count is already past #1, so it rejects that photo."),
         ),
         "why": (
             "The phone took #1 and #2 itself. If either is missing, Ann must have deleted it, so the phone needs no "

@@ -221,7 +221,7 @@ _ENDINGS: dict[str, dict[str, Any]] = {
             Move("deliver cache>r1 _Hit", f"{NEW}! Ann can stop humming."),
         ),
         "why": (
-            "No stampede: the older lease goes on hold. No nonsense or old score either, because the scoreboard "
+            "Hold music stops a stampede. Nonsense and stale scores can’t stick, because the scoreboard "
             "refuses posts from older leases. A number that shuts out earlier holders is called a fencing token."
         ),
         "last_word": "Checking tickets at the door. At a football ground! Who’d have thought?",

@@ -30,7 +30,7 @@ class _NobodyHome(Message):
 
 
 class _Fan(Holder):
-    """A reader that may leave if it starts with the lock, and otherwise is "waiting" until it is given the lock."""
+    """A reader that either starts with the lock and may leave, or is "waiting" until it is granted the lock."""
 
     def on_start(self, saved: Any) -> Any:
         if self.state == "waiting":
@@ -46,7 +46,7 @@ class _Fan(Holder):
     def on_message(self, source: str, message: Any) -> Any:
         if self.state == "gone":
             return self, (Send(source, _NobodyHome()),) if isinstance(message, Ping) else ()
-        if self.state == "waiting":  # a check also tells it that it has the lock, in case the grant was lost
+        if self.state == "waiting":  # a check also grants the lock, in case the original grant was lost
             return replace(self, state="calling").dial()
         return super().on_message(source, message)
 

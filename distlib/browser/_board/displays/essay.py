@@ -305,7 +305,7 @@ class _EagerMove(TrustedSave):
     plays_on = True
     story = (
         "Ann is saving her essay while a technician moves her file to a new server. "
-        "A server says “Saved” only once the essay is on its disk, and erases that disk as it sends the file."
+        "A server says “Saved” only once the essay is on its disk, and erases its copy when it sends the file."
     )
     prelude = ("timer directory",)
     opening = "Ann’s save and the technician’s order are racing to the old server."

@@ -321,7 +321,7 @@ class _VoteThenSave(Horse):
         if not has_sent_yes(SPARKY, world):
             return "Sparky pulled out before saying yes, so “Go!” will never come." if state else CRASH_IS_SPENT
         if not state and state_of(RUSTY, world) == tpc.COMMITTED:
-            return "Losing “Go!” only delays Sparky. Rusty had to ask “Still on?” before dressing."
+            return "Losing “Go!” only delays Sparky. Rusty should have asked “Still on?” first."
         return ""
 
     def explain(self, step: Happening) -> str:

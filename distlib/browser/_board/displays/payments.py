@@ -211,7 +211,7 @@ class GoldRun(Story):
         if state_of(OFFICE, world) == tpc.ABORTED:
             return "The job is off, so neither teller will start work."
         if _bank_states(world) == {tpc.COMMITTED}:
-            return "Both tellers are on the job, so neither is alone."
+            return "Both tellers are on the job, so neither works alone."
         if any(not self.yes(name, world) for name in _at_lunch(world)):
             return "A teller has left without sending a yes, so there can be no “Go”."
         return "Both tellers are at lunch, so neither will start work." if len(_at_lunch(world)) > 1 else ""

@@ -23,7 +23,7 @@ class Attendant(NamedTuple):
 
 
 class Tally(NamedTuple):
-    """The counter. Its fence shuts out every key up to `fenced_key`, or else bears a `notice`."""
+    """The counter. Its fence either shuts out every key up to `fenced_key` or shows a `notice`."""
 
     value: int
     fenced_key: int = 0
@@ -49,7 +49,7 @@ _DIGITS = (
     ((-4, -8), (4, -8), (-1, -1), (3, 0), (5, 3), (3, 7), (0, 8), (-4, 7)),
     ((3, 8), (3, -8), (-5, 4), (6, 4)),
 )
-"""The points through which a pen draws each digit, which unlike a sign has no paper behind it."""
+"""The points along each digit's pen stroke. Unlike a sign, a drawn digit has no background."""
 
 
 def fairground(

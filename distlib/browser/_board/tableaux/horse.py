@@ -98,7 +98,7 @@ def preparations(rusty: Robot, sparky: Robot, decision: str, *, is_declared_fine
 
 
 def whole_horse(rusty: Robot, sparky: Robot) -> Iterator[Piece]:
-    """Yield the parade as the village had hoped for it."""
+    """Yield the parade that the village was hoping for."""
     yield from _bunting()
     yield Person("Mayor", 192, 4, "cheer", "happy", is_flipped=True, motion="bounce")
     yield Prop(_GOAT, -190, 6, 72, is_flipped=True, motion="bounce")

@@ -33,7 +33,7 @@ class Party(NamedTuple):
     """A whole scene.
 
     The `ghost` is a copy that the laptop has sent to the phone. The `notice` is what the phone says, and `door_policy`
-    is the sign on a barrier that it has in place of tombstones.
+    is the sign on the barrier that replaces its tombstones.
     """
 
     phone: Device

@@ -1,4 +1,4 @@
-"""The people, props, signs and shapes of which a tableau is made. Later pieces are drawn in front of earlier ones.
+"""The people, props, signs and shapes that make up a tableau. Later pieces are drawn in front of earlier ones.
 
 The origin is the middle of the floor, and y grows downwards, as in SVG. The board keeps x from -240 to 240, and y from
 -170 to 10, clear of the envelopes as far as it can. A piece stands with the middle of its lower edge at (x, y). If the

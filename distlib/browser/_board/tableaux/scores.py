@@ -45,7 +45,7 @@ Gag: TypeAlias = Literal["", "ages", "cut off", "deadlock", "stampede", "two Bob
 
 @dataclass(frozen=True)
 class Fan:
-    """What a fan is doing and saying, and the ticket that the fan has been given, with its `number` if it has one."""
+    """What a fan is doing and saying, and the fan's ticket, which may have a `number`."""
 
     doing: Doing
     ticket: Literal["", "valid", "expired"] = ""
