@@ -157,8 +157,8 @@ class _Swapping(Story):
         if shop.paid == PRICE:
             return "Mia has paid the full $200, so a bike would be no bargain."
         if warehouse.swaps + len(swaps) < shop.swaps:
-            return "A swap is lost, so the warehouse will never ship. It needs them all."
-        return "" if "bike" in swaps else "No “Pack a bike” is left to arrive last, so Mia can only get a coffee."
+            return "The warehouse waits for every swap. One was lost, so it will never ship."
+        return "" if "bike" in swaps else "No “Pack a bike” is still on its way, so Mia can only get a coffee."
 
     def message(self, message: Any) -> Label:
         if isinstance(message, Ship):
@@ -244,7 +244,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             boast="No more refunds! If Mia has doubts, she can swap before she pays.",
             last_word="We got her whole order. Just not in that order.",
             rule="The shop sends a message for each swap. The warehouse won’t ship until every message has arrived.",
-            so_far="Mia has a coffee in her basket. Until she pays, she can swap between it and a bike.",
+            so_far="Mia has a coffee in her basket. Until she pays, she can swap it for a bike and back.",
             hint="Mia must pay for a coffee, but she can swap more than once. Which swap does the warehouse obey?",
             why=(
                 "Every swap arrived, but an older one came last and overwrote the newest. Counting messages catches "

@@ -219,7 +219,7 @@ class Numbered(Trip):
         return f"deciding {waiting}" if waiting else ""
 
     def agent(self, world: World) -> Agent:
-        """Return an agent that thinks of request numbers rather than of votes."""
+        """Return an agent whose thought bubble shows request numbers instead of votes."""
         waiting = sorted(getattr(world.nodes[AGENT], "missing", ()))
         return super().agent(world)._replace(thought=" ".join(f"{self.tag(each)}?" for each in waiting), yeses=())
 
@@ -383,7 +383,7 @@ _SHORT_LOG = (
             "Numbering fixed round 1, because a yes to #1 can’t count for #2. The new mistake was leaving #1 open. You "
             "delayed #2 until no room was on hold, so both were booked. The agent must cancel #1 before it retries."
         ),
-        boast="Numbers fix the old yeses. While I was at it, I abolished cancelling.",
+        boast="Numbers keep out old yeses. While I was at it, I abolished cancelling.",
         last_word="She did say that she needed to get away more.",
         star=1,
         display=_Retrying(),

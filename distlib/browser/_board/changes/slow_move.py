@@ -180,8 +180,8 @@ class _Looping(Forwarded):
 
     def dead_end(self, world: World) -> str:
         if disks_with_essay(world):
-            return "A server that was in charge has kept the save, so there’s nothing to forward."
-        return "The new server is in charge now, so it will keep the save." if has_file_arrived(world) else ""
+            return "A server has already stored the essay, so there’s nothing to forward."
+        return "The new server is in charge now, so it won’t forward the save." if has_file_arrived(world) else ""
 
     def explain(self, step: Happening) -> str:
         is_refused = not disks_with_essay(step.after)
@@ -251,7 +251,7 @@ class _WordCounted(Counted):
         if text == _FINAL:
             return "All four edits have arrived, so the new server’s copy is right."
         if "an old bore" not in text or "a real genius" in text:
-            return "From here, the counts match only once all four edits have arrived."
+            return "Now the word counts won’t match until all four edits have arrived."
         return ""
 
     def stake(self, world: World) -> Stake:

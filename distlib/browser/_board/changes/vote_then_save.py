@@ -348,7 +348,7 @@ _VOTE_THEN_SAVE = (
             "Rusty is BUSY with the mayor’s pizza, and won’t take a second job."
         ),
         why=(
-            "Your duplicate “Job done” was about the mayor’s pizza, but it made Rusty FREE during another job. "
+            "Your duplicate “Job done” was about the mayor’s pizza, but it marked Rusty FREE during another job. "
             "Databases call a BUSY sign a lock, and only the job that took a lock may release it."
         ),
         hint="A crash can’t clear BUSY. Which message can, and could it arrive twice?",

@@ -127,7 +127,7 @@ def _no_edit_bounces(world: World) -> bool:
 
 
 def _outcome(world: World) -> Outcome:
-    """Return what the tableau makes of a state."""
+    """Return the outcome that the tableau shows."""
     server: Any = world.nodes["s2"]
     if _is_handed_in(world):
         return "flattered" if _final_version_is_kept(world) else "insulted"

@@ -119,7 +119,7 @@ class Seat(Story):
         return [FANS[name]]
 
     def seat(self, world: World) -> Sequence[Entry]:
-        """Return a picture of the seat, as the box office sees it. Its memory and its disk supply the words."""
+        """Return a picture of the seat, as the box office sees it. The text comes from its memory and disk."""
         office: Any = world.nodes["a1"]
         if not agreement(world):
             return [Entry(f"Sold to {owner}", shade=4, symbol="ticket") for owner in _OWNERS.values()]

@@ -87,14 +87,14 @@ def _why_not_forgotten(world: World) -> str:
     if parcels:
         return "The shop has already sent “Ship #1”. Interrupt its to-do list sooner."
     if _is_on_its_way(world):
-        return "The shop did ask, even if “Ship #1” gets lost. Crash it before it can ask."
+        return "Even a lost “Ship #1” counts as asking. Crash the shop before it asks."
     return ""
 
 
 def _why_no_surprise(world: World) -> str:
     """Return why Mia can no longer get a bike while her phone says that the order failed."""
     if _is_confirmed("customer", world):
-        return "Mia’s phone has its “Confirmed”, so it won’t time out again."
+        return "Mia’s phone has received “Confirmed”, so it won’t time out again."
     orders, _ = outbox.saved(world)
     return "The shop never sent “Ship #1”, so no bike will come." if orders and not _is_on_its_way(world) else ""
 

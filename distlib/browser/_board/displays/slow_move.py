@@ -178,7 +178,9 @@ class _SlowMove(_Deadline):
         "The librarian is moving Ann’s file to a new server, and turning the old one into a fish tank. "
         "The fish move in only after the librarian says “Use new server”."
     )
-    normal = "When nothing fails, the essay moves before the fish arrive. Freezing ensures that no save is left behind."
+    normal = (
+        "When nothing fails, the essay moves before the fish arrive. The old server freezes, so no save is left behind."
+    )
     normal_moves = (*Essay.normal_moves, "deliver directory>s1 Drop(move 1)")
     timers: ClassVar = {**Essay.timers, "again": "Ask for directions"}
     prelude = ("timer directory move", "deliver directory>s1")
@@ -269,7 +271,7 @@ class _SlowMove(_Deadline):
         """Describe a near miss, or the reason for a dead end."""
         match step.subject:
             case sharding.Give() if old_copy_state(step.before) == sharding.SERVES:
-                return "The old server sends the file and freezes: it refuses saves, which would be left behind."
+                return "The old server sends the file and freezes: it refuses saves, so none gets left behind."
             case sharding.Write() if is_save_at_old_server(step, sharding.SERVES):
                 return "The file hasn’t left yet, so this is the right server, and it accepts the essay on time."
             case sharding.Drop() if not step.is_ignored:

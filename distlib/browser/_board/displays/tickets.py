@@ -304,7 +304,7 @@ class _LateWrite(Tickets):
             return "Rex was counted before Bob read the tally, so Bob’s count includes him."
         if counter.written >= _SECOND_KEY:
             return "Key 2 has set the tally, so the fence keeps out any write with key 1."
-        return "No write that can still get in is based on a stale count."
+        return "The tally won’t accept any more writes based on a stale count."
 
     def _before_any_write(self, world: World) -> str:
         """Say what the desks believe while the counter is at 0."""

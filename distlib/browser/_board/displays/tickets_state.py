@@ -1,4 +1,4 @@
-"""Reads the state of the puzzle about fencing tokens: the count, and what each desk holds and has been told."""
+"""Queries on the state of the fencing-token puzzle: the count, and what each desk holds and has been told."""
 
 from __future__ import annotations
 

@@ -260,7 +260,7 @@ def _explain_agent(step: Happening, before: str, after: str) -> str:
         case tpc.Begin() if step.is_ignored:
             return f"It remembers that this trip is {_OUTCOMES.get(before, 'in progress')}, so it refuses the retry."
         case tpc.Begin() if has_announced_an_abort(step.before) or companies_that_have(tpc.ABORTED, step.before):
-            return "It forgot that it cancelled, so it waits for two yeses again. Resend brings back a used one."
+            return "It forgot that it cancelled, so it waits for two yeses again. You can resend an old yes."
         case tpc.Begin():
             return "It asks the airline for a seat and the hotel for a room."
         case tpc.Vote() if step.is_ignored:
@@ -356,7 +356,7 @@ class _ShortLog(Trip):
         "retry? If you’ve used up a “Yes”, Resend brings it back."
     )
     why = (
-        "The agent forgot cancelling, so it accepted a retry. The real flaw is that requests have no numbers, so "
+        "The agent forgot it had cancelled, and accepted a retry. The real flaw: requests have no numbers, so "
         "the old yeses counted again. A trip that is both cancelled and booked breaks atomicity: all or nothing."
     )
 

@@ -26,7 +26,7 @@ def paid_for(world: World) -> list[str]:
 
 
 def is_booked(world: World) -> bool:
-    """Return whether Alice has a seat and a room for everything that she has paid for, which isn't nothing."""
+    """Return whether Alice has paid for at least one trip, and has a seat and a room for each."""
     paid = paid_for(world)
     return bool(paid) and all(tpc.all_committed(world, booking) for booking in paid)
 
@@ -63,7 +63,7 @@ def has_said_yes(name: str, world: World) -> bool:
 
 
 def counted_yeses(world: World) -> Sequence[Yes]:
-    """Return what the agent has from each company, or nothing if it isn't collecting votes."""
+    """Return the status of each company's yes, or nothing if the agent isn't collecting votes."""
     missing = missing_votes(world.nodes[AGENT])
     counted: Yes = "stale" if has_announced_an_abort(world) else "fresh"
     return ["missing" if company in missing else counted for company in COMPANIES.values()] if missing else ()

@@ -301,7 +301,7 @@ class _ColdFeet(Wedding):
         if len(married) == len(COUPLE):
             return "Both have read “Married”, so neither has any doubt left."
         if married:
-            return f"{married[0]} has read “Married”, and will never write “No reply yet” now."
+            return f"{married[0]} has read “Married”, and so will never write “No reply yet”."
         for name, person in COUPLE.items():
             if state_of(name, world) == tpc.ABORTED and not _has_said_yes(name, world):
                 return f"{person} called it off before saying “I do”, so the registrar can’t marry them."

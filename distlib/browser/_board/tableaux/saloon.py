@@ -1,4 +1,4 @@
-"""The saloon in which Mal cheats at votes: two separate counts, a jail for two-faced voters, and a poll on a jet."""
+"""The saloon in which Mal rigs votes: two separate counts, a jail for two-faced voters, and a poll on a jet."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ Outcome: TypeAlias = Literal["", "spent twice", "fair", "foiled", "veto"]
 
 
 class Count(NamedTuple):
-    """One voter's count: the names on the votes for each item, and the item that the voter has bought."""
+    """One voter's count: who has voted for each item, and which item this voter has bought."""
 
     voter: str
     wish: str

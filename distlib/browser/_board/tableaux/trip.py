@@ -40,8 +40,8 @@ class Place(NamedTuple):
 class Agent(NamedTuple):
     """What the travel agent has in memory and on disk.
 
-    While it is collecting `yeses`, the airline's and then the hotel's, they take the place of its `thought`. A log that
-    is a high-water mark has a `mark` in place of a number of `lines`.
+    While it is collecting votes, `yeses` (the airline's, then the hotel's) is shown instead of `thought`. If the log
+    is a high-water mark, `mark` is shown instead of `lines`.
     """
 
     is_up: bool = True
@@ -81,7 +81,7 @@ def _spread(places: Sequence[Place], middle: float, gap: float) -> Iterator[tupl
 
 
 def _occupant(place: Place, stranger: str, x: float, y: float) -> Iterator[Piece]:
-    """Yield the stranger who has bought a place, or its guest, who is pale while it is only on hold."""
+    """Yield a place's occupant: a stranger if it was resold, or else the guest, drawn faintly while on hold."""
     key = f"{stranger}’s place {place.tag}"
     if place.use == "resold":
         yield Person(stranger, x, y, "wave", "smug", scale=0.8, is_flipped=True, motion="bounce", key=key)
