@@ -148,7 +148,7 @@ def test_a_guarantee_cannot_be_broken_before_the_engineer_has_made_it(page):
 def test_the_board_says_when_a_run_can_no_longer_break_the_guarantee(page):
     board = open_puzzle(page, SHOP)
     press(board, "deliver customer", "all")
-    expect(board.locator(".db-remark")).to_contain_text("Nothing can break it from here")
+    expect(board.locator(".db-remark")).to_contain_text("Dead end. The shop did ask")
     press(board, "rewind")
     expect(board.get_by_role("group", name="Shop", exact=True)).to_contain_text("No order yet")
 

@@ -225,8 +225,11 @@
   const hasLostMail = ({ frames, start }) =>
     frames.slice(start).some(({ event, scene }) => event?.kind === "lose" && scene.nodes.find(({ id }) => id === event.node).isUp);
 
-  /* Return the scene's own reason. Otherwise, since a lost message often looks like a win, a level may say why it isn't one. */
-  const whyDeadEnd = ({ run, level, guarantees, deadEnd }) => deadEnd || (hasLostMail(run) && (guarantees.current ?? level).onLoss) || text("deadEndWhy");
+  /* A lost message often looks like a win, so a level may say why it isn't one. After any other move, the scene's own reason comes first. */
+  const whyDeadEnd = ({ run, level, guarantees, deadEnd }) => {
+    const onLoss = hasLostMail(run) && (guarantees.current ?? level).onLoss;
+    return (run.now.event?.kind === "lose" && onLoss) || deadEnd || onLoss || text("deadEndWhy");
+  };
 
   const guidance = (game) => {
     const { advice, isGuided, run } = game;
