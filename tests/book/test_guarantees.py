@@ -263,3 +263,16 @@ def test_the_guarantee_stays_in_sight_throughout_a_normal_run(page):
     board.locator("[data-do=forward]").click()
     board.locator("[data-do=forward]").click()
     expect(board.locator(".db-guarantee")).to_have_text(guarantee)
+
+
+def test_a_link_that_is_opened_while_its_board_is_loading_shares_that_download_and_is_shown(page):
+    held = []
+    page.route("**/boards/a-deaf-bank.js", lambda route: held.append(route))
+    with page.expect_request("**/boards/a-deaf-bank.js"):
+        board = open_puzzle(page, "a-deaf-bank")
+    board.evaluate("place => delete place.dataset.shown")  # the link sets this again when it asks for the board
+    page.goto(page.evaluate("run => book.link.write('d', {board: 'a-deaf-bank', run})", "Pj0VyAPeUed6vPaDyDBHgP8o"))
+    expect(board).to_have_attribute("data-shown", "a-deaf-bank")
+    assert page.locator("script[src$='a-deaf-bank.js']").count() == 1
+    held[0].fallback()
+    expect(board.get_by_role("slider")).to_be_visible()

@@ -220,7 +220,7 @@ def test_a_cramped_to_do_list_goes_above_a_card_in_the_upper_row_and_leaves_the_
 
 
 def test_a_to_do_list_that_covers_the_commentary_can_be_tapped_and_does_not_hide_a_hint(phone):
-    phone.set_viewport_size({"width": 390, "height": 640})
+    phone.set_viewport_size({"width": 390, "height": 560})
     phone.goto("/book/puzzles.html")
     board = enter(phone, "vote-then-save")
     press(board, "deliver coordinator>p2")
@@ -266,9 +266,9 @@ def test_a_tableau_finds_its_colour_pictures_in_either_edition(phone, edition):
     board = phone.locator("[data-boards=a-shop-and-its-warehouse]")
     board.scroll_into_view_if_needed()
     board.locator("[data-do=enter]").click()
-    bicycle = board.locator(".db-tableau [data-picture=bicycle]").first
-    expect(bicycle).to_have_css("background-image", re.compile("^url"))
-    assert phone.request.get(bicycle.evaluate("prop => getComputedStyle(prop).backgroundImage.slice(5, -2)")).ok
+    money = board.locator(".db-tableau [data-picture=dollar-banknote]").first
+    expect(money).to_have_css("background-image", re.compile("^url"))
+    assert phone.request.get(money.evaluate("prop => getComputedStyle(prop).backgroundImage.slice(5, -2)")).ok
 
 
 def test_a_tray_that_has_room_in_its_own_lane_stays_clear_of_a_neighbour_who_has_had_no_mail(phone):

@@ -13,13 +13,20 @@ book.levels = {};
 
   const starredIn = (place) => [book.store.get(STARRED + namesOf(place)[0]) ?? []].flat();
 
-  const load = (name) =>
-    book.levels[name] ??
+  const download = (name) =>
     new Promise((resolve, reject) => {
       const script = Object.assign(document.createElement("script"), { src: new URL(`${name}.js`, folder), onerror: reject });
       script.onload = () => resolve(book.levels[name]);
       document.head.append(script);
     });
+
+  /* Callers share one download, so that they resume in order, and the latest one ends up on the board. */
+  const downloads = new Map();
+  const load = (name) => {
+    if (book.levels[name]) return book.levels[name];
+    if (!downloads.has(name)) downloads.set(name, download(name).finally(() => downloads.delete(name)));
+    return downloads.get(name);
+  };
 
   /* The cover's first game leads to its second by way of a design round. Winning that unlocks a tab for the third. */
   const onTheCover = (place, name) => {
