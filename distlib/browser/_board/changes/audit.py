@@ -385,7 +385,10 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             boast="Move it as often as you like. I only ask where it was at noon. Noon is noon!",
             last_word="One move, two timestamps. Please let me be the one to tell Her Majesty.",
             star=2,
-            rule="Guards log the time whenever the crown comes or goes. They pass round a form that asks who had it at noon.",
+            rule=(
+                "Guards log the time whenever the crown comes or goes. "
+                "They pass round a form that asks who had it at noon."
+            ),
             so_far="Checking twice failed, so the guards get logbooks and clocks instead. The Tower’s clock is fast.",
             why=(
                 "You moved the crown when only one clock had passed noon. One guard’s timestamp put the move before "
