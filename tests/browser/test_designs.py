@@ -19,8 +19,12 @@ every_blueprint = pytest.mark.parametrize("name", BLUEPRINTS)
 
 
 @cache
+def level_of(name):
+    return BLUEPRINTS[name].level(games.arguments(name))
+
+
 def designs(name):
-    return BLUEPRINTS[name].level(games.arguments(name))["designs"]
+    return level_of(name)["designs"]
 
 
 def shown(design):
@@ -41,6 +45,15 @@ def test_the_verdict_on_a_design_is_the_one_that_explore_gives(name):
 def test_a_guess_usually_fails_but_some_design_holds(name):
     verdicts = [design["verdict"] for design in designs(name)]
     assert 0 < verdicts.count("holds") <= len(verdicts) / 3
+
+
+def test_always_choosing_the_option_in_the_same_position_solves_few_blueprints():
+    def is_solved(name, position):
+        keys = tuple(decision["options"][position]["key"] for decision in level_of(name)["decisions"])
+        return any(design["keys"] == keys and design["verdict"] == "holds" for design in designs(name))
+
+    for position in (0, 1, -1):
+        assert sum(is_solved(name, position) for name in BLUEPRINTS) <= len(BLUEPRINTS) / 3, position
 
 
 @every_blueprint

@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from copy import copy
 from dataclasses import dataclass
+from hashlib import sha256
 from itertools import product
 from typing import Any, NamedTuple
 
@@ -100,7 +101,7 @@ class Blueprint:
         decisions = [
             {
                 "title": decision.question,
-                "options": [option._asdict() for option in decision.options],
+                "options": [option._asdict() for option in _shuffled(decision)],
                 "situation": [{"props": props_in(panel.picture), "text": panel.text} for panel in decision.situation],
             }
             for decision in self.decisions
@@ -121,6 +122,11 @@ class Blueprint:
             is_useful = any(self.is_done(board.space.world(state)) for state in ahead.states)
             verdict, headline = ("holds", draft.display.triumph) if is_useful else ("idle", self.standstill)
         return {**board.level(), "search": search, "verdict": verdict, "harm": headline, "attack": frames}
+
+
+def _shuffled(decision: Decision) -> list[Option]:
+    """Return the options in an arbitrary but fixed order, because authors tend to put the right one second."""
+    return sorted(decision.options, key=lambda option: sha256(f"{decision.name} {option.key}".encode()).digest())
 
 
 def _bare(draft: Draft) -> Display:
