@@ -7,6 +7,7 @@ The theme has no options for any of this, so the extension edits the finished pa
 - Font Awesome is removed, because `book.css` draws the few icons that the pages need.
 - The search index and its scripts are loaded only by the search page.
 - A rule in one of the large style sheets is dropped if it requires a class that no page or script mentions.
+- The board's scripts and style sheets lose the comments that have lines to themselves.
 - The book's font is embedded in `book.css`, so that the text is never laid out a second time when the font arrives.
 
 Sphinx copies the original style sheets again whenever it writes a page, so a class that a later edit introduces gets
@@ -80,6 +81,11 @@ def _required_classes(selector: list[Any]) -> set[str]:
     return {name.value for dot, name in pairwise(selector) if dot == "."}
 
 
+def without_comments(source: str) -> str:
+    """Return a script or a style sheet without the block comments that share no line with code."""
+    return re.sub(r"^ */\*(?:(?!\*/).)*\*/\n", "", source, flags=re.MULTILINE | re.DOTALL)
+
+
 def with_fonts(css: str, folder: Path) -> str:
     """Return a style sheet in which each font file of `folder` is replaced by a data URL."""
 
@@ -110,6 +116,8 @@ def lighten(app: Sphinx, exception: Exception | None) -> None:
     for pattern in LARGE_STYLE_SHEETS:
         for path in static.glob(pattern):
             path.write_text(lighter_style_sheet(path.read_text(encoding="utf-8"), used), encoding="utf-8")
+    for path in (*static.glob("board/*.js"), *static.glob("board/*.css")):
+        path.write_text(without_comments(path.read_text(encoding="utf-8")), encoding="utf-8")
     own = static / "book.css"
     own.write_text(with_fonts(own.read_text(encoding="utf-8"), static), encoding="utf-8")
 

@@ -60,3 +60,8 @@ def test_a_chapter_has_its_icons_without_loading_font_awesome_or_the_search_inde
 )
 def test_only_rules_that_cannot_match_are_dropped_from_a_style_sheet(css: str, kept: str) -> None:
     assert load("page_weight").lighter_style_sheet(css, {"used"}) == kept
+
+
+def test_dropping_comments_keeps_every_line_that_has_code() -> None:
+    code = '/* first */ one();\ntwo("a/*"); /* last */\n'
+    assert load("page_weight").without_comments(f"  /* Two\n   * lines. */\n{code}/* The end. */\n") == code
