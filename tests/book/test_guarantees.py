@@ -276,3 +276,13 @@ def test_a_link_that_is_opened_while_its_board_is_loading_shares_that_download_a
     assert page.locator("script[src$='a-deaf-bank.js']").count() == 1
     held[0].fallback()
     expect(board.get_by_role("slider")).to_be_visible()
+
+
+def test_the_bet_shows_the_rule_that_each_guarantee_rests_on(page):
+    board = open_puzzle(page, "a-deaf-bank")
+    break_the_guarantee(board)
+    press(board, "bet")
+    for guarantee in board.evaluate("place => book.levels[place.dataset.shown].guarantees.slice(1)"):
+        expect(board.get_by_role("button", name=guarantee["text"]).locator(".db-grounds")).to_have_text(
+            guarantee["rule"]
+        )
