@@ -4,7 +4,7 @@
   const { el, button, say, text, fill, isStill, View } = dsBoard;
   const SHORTEST_PAUSE_MILLISECONDS = 1100;
   const READING_MILLISECONDS = 2500; // before the first step of a run that starts by itself
-  const MILLISECONDS_PER_LETTER = 22;
+  const MILLISECONDS_PER_LETTER = 40; // about 250 words a minute
 
   const clock = (seconds) => (seconds < 1 ? `${Number((1000 * seconds).toPrecision(4))} ms` : `${Number(seconds.toPrecision(5))} s`);
 
