@@ -2,7 +2,7 @@
 "use strict";
 (() => {
   const { el, text } = dsBoard;
-  const MOVES_TO_READ = 3; // after this many, a complaint gives way to the boast again
+  const MOVES_TO_READ = 3; // after this many, a boast or a complaint gives way to small talk
   const CLOSE_CALL_STEPS = 2;
 
   /* The mood and the sentences, taken in turn, with which the engineer reacts to each of the player's tricks. */
@@ -18,13 +18,14 @@
   /* What the engineer says on playing those tricks against the player. */
   const GLOATS = { lose: "onOwnLoss", crash: "onOwnCrash", duplicate: "onOwnDuplicate", overtake: "onOwnOvertaking" };
 
+  const SMALL_TALK = ["onRoutine", "onMoreRoutine", "onYetMoreRoutine", "onEndlessRoutine"];
   const DOUBTS = ["onCloseCall", "onAnotherCloseCall", "onYetAnotherCloseCall"];
   const PLEAS = ["onLastStep", "onAnotherLastStep", "onYetAnotherLastStep"];
   const SECOND_BOASTS = ["secondBoast", "anotherSecondBoast", "yetAnotherSecondBoast"];
   const THIRD_BOASTS = ["thirdBoast", "anotherThirdBoast", "yetAnotherThirdBoast"];
 
-  /* Choose among equivalent sentences, so that they vary between levels but each level always uses the same one. */
-  dsBoard.variantFor = ({ story }, keys) => keys[story.length % keys.length];
+  /* Choose among equivalent sentences, so that they vary between levels but each level always starts with the same one. */
+  dsBoard.variantFor = ({ story }, keys, turn = 0) => keys[(story.length + turn) % keys.length];
 
   const remark = (mood, key) => ({ mood, words: text(key) });
 
@@ -48,6 +49,11 @@
     return remark(mood, latest === "medal" && experiments.areFinished ? "onAllMedals" : keys[(count - 1) % keys.length]);
   };
 
+  const smallTalk = ({ run, level }) => {
+    const turn = Math.floor((run.frames.length - run.start - 1) / MOVES_TO_READ);
+    return turn > 0 ? remark("suspicious", dsBoard.variantFor(level, SMALL_TALK, turn)) : undefined;
+  };
+
   /* Return the engineer's mood and words at the current point of a game. */
   dsBoard.engineerIn = (game) => {
     const { run, level, won, proof } = game;
@@ -66,7 +72,7 @@
     const isCloseCall = distance !== null && run.length && distance <= (isKnownBreakable ? CLOSE_CALL_STEPS : 1);
     if (isCloseCall) return remark("worried", dsBoard.variantFor(level, distance === 1 ? PLEAS : DOUBTS));
     const boasts = [level.boast, ...[SECOND_BOASTS, THIRD_BOASTS].map((keys) => text(dsBoard.variantFor(level, keys)))];
-    return complaint(game) ?? { mood: "smug", words: game.guarantees.current?.holds ? boasts[2] : boasts[game.guarantees.brokenCount] };
+    return complaint(game) ?? smallTalk(game) ?? { mood: "smug", words: game.guarantees.current?.holds ? boasts[2] : boasts[game.guarantees.brokenCount] };
   };
 
   /* Return the engineer's mood and words after the frames of an attack on the player's design. */
