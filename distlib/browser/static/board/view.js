@@ -284,9 +284,9 @@
       });
     }
 
-    /* Ask the player to choose among options of the form {action, content}. Return the chosen one, or undefined. */
+    /* Ask the player to choose among options of the form {action, content, label}. Return the chosen one, or undefined. */
     async choose(question, options, pointed) {
-      const choices = options.map((option) => button(option.action, () => this.closeSheet(option), {}, option.content));
+      const choices = options.map((option) => button(option.action, () => this.closeSheet(option), { label: option.label }, option.content));
       const content = el(".choices", {}, el("b", {}, question), el(".options", {}, choices), this.dismissal("cancel"));
       const closed = this.openSheet(question, content, "button");
       if (this.point(pointed)) this.control(pointed).focus({ preventScroll: true });
