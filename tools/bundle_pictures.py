@@ -1,7 +1,7 @@
-"""Write the colour pictures for the games' tableaux, cartoons and comic strips, and the style sheet that shows them.
+"""Write the colour pictures for the games' tableaux and comic strips, and the style sheet that shows them.
 
-The pictures are Microsoft's Fluent Emoji, which are downloaded with npm. Without npm, the games have no tableaux
-and no cartoons, and their cards show line icons instead.
+The pictures are Microsoft's Fluent Emoji, which are downloaded with npm. Without npm, the games have no tableaux,
+and their cards show line icons instead.
 """
 
 from __future__ import annotations
@@ -11,7 +11,7 @@ import json
 from pathlib import Path
 
 from distlib.browser._board.designs.puzzles import BLUEPRINTS
-from distlib.browser._board.displays.cartoons import CARTOONS, props_in
+from distlib.browser._board.displays.cartoons import props_in
 from distlib.browser._board.tableaux.pieces import PICTURES
 from tools import _npm
 
@@ -29,9 +29,9 @@ def _tail(horse: str) -> str:
 
 
 def _needed() -> set[str]:
-    """Return the pictures that the cartoons, comic strips and tableaux need. The board draws the snapshot itself."""
+    """Return the pictures that the comic strips and tableaux need. The board draws the snapshot itself."""
     decisions = [decision for blueprint in BLUEPRINTS.values() for decision in blueprint.decisions]
-    scenes = [*CARTOONS.values(), *(panel.picture for decision in decisions for panel in decision.situation)]
+    scenes = [panel.picture for decision in decisions for panel in decision.situation]
     props = {prop["picture"] for scene in scenes for prop in props_in(scene) if "picture" in prop}
     return (props | PICTURES) - {"snapshot"}
 

@@ -2,14 +2,11 @@
 
 from __future__ import annotations
 
-import re
-
 import pytest
 from playwright.sync_api import expect
 
-from distlib.browser._board.displays.cartoons import CARTOONS, props
-from distlib.browser._board.tableaux.pieces import PICTURES
 from tests.book.playing import bet, board_of, press, win_by_keyboard
+from tools.bundle_pictures import _needed
 
 pytestmark = pytest.mark.browser
 
@@ -27,41 +24,25 @@ def win_the_cover(page):
     return board
 
 
-def test_a_win_shows_a_large_cartoon_without_making_a_phone_scroll(page):
+def test_a_win_gives_the_characters_the_whole_stage_without_making_a_phone_scroll(page):
     board = win_the_cover(page)
-    money = board.locator(".db-prop").nth(1)
-    expect(money).to_have_css("background-image", re.compile("pictures/money-with-wings.svg"))
-    assert money.bounding_box()["height"] > board.locator(".db-speaker .db-face").bounding_box()["height"]
+    parts = (".db-verdict", ".db-puppet", ".db-reaction")
+    headline, character, remark = (board.locator(part).first.bounding_box() for part in parts)
+    assert headline["y"] + headline["height"] < character["y"] < remark["y"] - character["height"]
+    expect(board.locator(".db-card").first).not_to_be_in_viewport(ratio=0.1)
+    assert "committed" in board.locator(".db-stage").aria_snapshot()
     assert board.locator("dialog").evaluate("dialog => dialog.scrollHeight - dialog.clientHeight") == 0
 
 
-def test_a_cartoon_does_not_start_again_after_it_has_been_squeezed_for_a_moment(page):
-    board = win_the_cover(page)
-    page.emulate_media(reduced_motion="no-preference")
-    finish_and_squeeze = """(cartoon) => {
-      const animations = () => cartoon.getAnimations({ subtree: true });
-      const count = animations().map((animation) => animation.finish()).length;
-      for (const height of ["10px", ""]) {
-        cartoon.style.maxHeight = height;
-        cartoon.getBoundingClientRect();
-      }
-      return [count > 0, animations().length];
-    }"""
-    board.locator(".db-cartoon").evaluate("cartoon => cartoon.replaceWith(cartoon.cloneNode(true))")
-    assert board.locator(".db-cartoon").evaluate(finish_and_squeeze) == [True, 0]
-
-
-def test_a_book_that_was_built_without_the_pictures_shows_the_headline_but_no_cartoon(page):
+def test_a_book_that_was_built_without_the_pictures_ends_with_the_headline_and_the_cards(page):
     page.route("**/pictures.css*", lambda route: route.fulfill(body="", content_type="text/css"))
     board = win_the_cover(page)
     expect(board.locator(".db-verdict")).to_be_visible()
-    assert board.locator(".db-prop").count() == 3
-    assert board.locator(".db-prop:visible").count() == 0
+    expect(board.locator(".db-card").first).to_be_in_viewport(ratio=1)
 
 
-def test_every_picture_in_a_cartoon_or_a_tableau_is_in_the_built_book(book):
-    needed = {prop.get("picture") for headline in CARTOONS for prop in props(headline)} | PICTURES
-    assert needed - {None, "snapshot"} - {path.stem for path in (book / "_static/live/pictures").iterdir()} == set()
+def test_every_picture_in_a_comic_strip_or_a_tableau_is_in_the_built_book(book):
+    assert _needed() - {path.stem for path in (book / "_static/live/pictures").iterdir()} == set()
 
 
 def test_the_pony_appears_only_when_its_own_guarantee_breaks(page):

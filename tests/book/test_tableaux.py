@@ -48,6 +48,22 @@ def test_the_camera_keeps_the_acrobats_clear_of_a_pile_of_envelopes_and_of_the_v
     assert board.evaluate(COVERED_FACES) == 0
 
 
+@pytest.mark.parametrize("viewport", [PHONE, {"width": 1366, "height": 900}])
+def test_the_ground_stays_still_when_the_last_envelope_leaves_its_lane(page, viewport):
+    page.set_viewport_size(viewport)
+    page.goto("/book/puzzles.html")
+    board = board_of(page, "one yes")
+    if viewport == PHONE:
+        board.locator("[data-do=enter]").click()
+    ground = "place => parseFloat(place.querySelector('.db-staged').style.getPropertyValue('--db-floor'))"
+    press(board, "lose coordinator>p1")
+    expect(board.locator(".db-envelope")).to_have_count(1)
+    before = board.evaluate(ground)
+    press(board, "lose coordinator>p2")
+    expect(board.locator(".db-envelope")).to_have_count(0)
+    assert board.evaluate(ground) == before
+
+
 def test_every_puzzle_opens_on_a_phone_with_its_characters_in_sight(page):
     page.set_viewport_size(PHONE)
     page.goto("/book/puzzles.html")

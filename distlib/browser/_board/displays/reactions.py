@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from distlib.browser._board.displays.cartoons import props
 from distlib.browser._board.scene import Json
 
 REACTIONS: dict[str, list[tuple[str, str]]] = {
@@ -216,12 +215,11 @@ def headlines(level: Json) -> set[str]:
 
 
 def with_reactions(level: Json, turn: int = 0) -> Json:
-    """Return a level with a remark and a cartoon for each headline. `turn` selects which remark is used."""
+    """Return a level with a remark for each headline. `turn` selects which remark is used."""
     reactions = []
     for headline in sorted(headlines(level) & REACTIONS.keys()):
         remarks = REACTIONS[headline]
         speaker, words = remarks[turn % len(remarks)]
         mood = _mood(speaker, headline, is_broken=headline != level["triumph"])
-        remark = {"name": speaker, "portrait": speaker, "mood": mood, "text": words}
-        reactions.append({"title": headline, **remark, "props": props(headline)})
+        reactions.append({"title": headline, "name": speaker, "portrait": speaker, "mood": mood, "text": words})
     return {**level, "reactions": reactions}

@@ -8,6 +8,12 @@
   const drawFate = ({ verdict, harm }) => el("span.pill", { "data-tone": verdict === "holds" ? "good" : "bad" }, harm);
   const drawOrdinal = (place) => el("span.ordinal", { "aria-hidden": true }, place + 1);
 
+  const drawProp = ({ picture, isCrossedOut, portrait, mood }) => {
+    if (portrait) return el("span.prop.cameo", {}, dsBoard.face(portrait, mood));
+    const selector = isCrossedOut ? "span.prop.crossed-out" : "span.prop";
+    return picture === "snapshot" ? el(selector, {}, dsBoard.snapshot("ann")) : el(selector, { "data-picture": picture });
+  };
+
   dsBoard.Designer = class {
     constructor(rounds, blueprint) {
       Object.assign(this, { rounds, blueprint });
@@ -94,7 +100,7 @@
       const { level } = this.rounds.game;
       const nodes = [level, ...this.blueprint.designs].flatMap(({ opening }) => opening.nodes);
       const cast = new dsBoard.Cast([...Map.groupBy(nodes, ({ id }) => id).values()].map(([first]) => first));
-      const prop = (one) => (one.node ? el("span.actor", { "data-hue": cast.hue(one.node) }, dsBoard.badge(nodes.findLast(({ id }) => id === one.node))) : dsBoard.drawProp(one));
+      const prop = (one) => (one.node ? el("span.actor", { "data-hue": cast.hue(one.node) }, dsBoard.badge(nodes.findLast(({ id }) => id === one.node))) : drawProp(one));
       const panel = ({ props, text: caption }) => el(".panel", { role: "listitem" }, el(".vignette", { "aria-hidden": true }, props.map(prop)), el("span", {}, caption));
       return el(".sketch", { role: "list" }, situation.map(panel));
     }

@@ -1,13 +1,7 @@
-/* What the stage shows when a game ends: a cartoon, the headline, and what one of the characters has to say about it. */
+/* What the stage shows when a game ends: the headline, and what one of the characters has to say about it. */
 "use strict";
 (() => {
   const { el } = dsBoard;
-
-  dsBoard.drawProp = ({ picture, isCrossedOut, portrait, mood }) => {
-    if (portrait) return el("span.prop.cameo", {}, dsBoard.face(portrait, mood));
-    const selector = isCrossedOut ? "span.prop.crossed-out" : "span.prop";
-    return picture === "snapshot" ? el(selector, {}, dsBoard.snapshot("ann")) : el(selector, { "data-picture": picture });
-  };
 
   const reactionTo = (headline, { reactions = [] }) => reactions.find(({ title }) => title === headline);
 
@@ -22,9 +16,8 @@
     const verdict = el(isHeld ? ".verdict.held" : ".verdict", {}, headline);
     const reaction = reactionTo(headline, level);
     if (!reaction) return verdict;
-    const { props = [], portrait, mood, name, text } = reaction;
+    const { portrait, mood, name, text } = reaction;
     return [
-      props.length > 0 && el(".cartoon", { "aria-hidden": true }, el(".props", {}, props.map(dsBoard.drawProp))),
       verdict,
       el(".reaction", {}, el("span.speaker", {}, dsBoard.face(portrait, dsBoard.moodIn(scene.tableau, portrait) ?? mood), name), el("span.bubble", {}, text)),
     ];

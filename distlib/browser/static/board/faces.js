@@ -88,7 +88,7 @@
       queen: [ROSE, PALE, "curls", GREY, "#7a45c2", pearls, earrings],
       lola: [SKY, TAN, "bun", BLACK, "#d6408f", pearls, tiara, earrings, custard],
       hugo: [LILAC, FAIR, "bald", BROWN, RED, stripes, moustache, custard],
-      ringmaster: [TEAL, OLIVE, "crop", BLACK, RED, bowTie, topHat, moustache, custard],
+      ringmaster: [TEAL, OLIVE, "crop", BLACK, NAVY, bowTie, topHat, moustache, custard],
       rusty: [SKY, ["#f0b98c", "#c98450"], "plated", "#a8562a", "#a8562a", null, aerial],
       sparky: [SUN, ["#dbe4f2", "#9fadc6"], "plated", "#66789e", "#66789e", null, aerial],
       director: [SUN, FAIR, "crop", "#8a5a3c", BLACK, scarf(RED), beard, beret],

@@ -110,7 +110,7 @@
       sky(150, -235), skyline("far", 52, 150),
       fill("mid", box(-21, 0, 42, 190), gable(-27, -190, 54, 52)), fill("glow", disc(0, -164, 14), arch(-6, -96, 12, 30)), line("deep", 2, "M0-173v9l6 4"),
       mirrored(() => [terrace(278, 3, "red"), terrace(356, 4, "mid"), terrace(434, 3, "gold"), terrace(512, 4, "blue")]),
-      bank(-142, "blue"), bank(142, "red"), street(), tree(0, 10, 0.85), lamppost(-240, 14), lamppost(240, 14),
+      standIn(bank(-142, "blue"), bank(142, "red")), street(), standIn(tree(0, 10, 0.85), lamppost(-240, 14), lamppost(240, 14)),
     ],
     harbour: () => [
       sky(-110, -150, 36), birds(20, -220), fill("far", hills(130, 100, 50, 30, 60, 110, 80)), fill("ground", below(-44)),
@@ -258,12 +258,12 @@
     ],
     theatre: () => [
       standIn(fill("far", hills(60, 110, 60, 100, 70, 90)), tree(-70, -36, 1.1)), fill("sand", below(-38)),
-      mirrored(() => fill("beam", "M170-420L-90-24q70 22 150 0z")), fill("ground", below(-4)), fill("sun", across(44, (x) => arch(x - 6, -4, 12, 7))),
+      mirrored(() => fill("beam", "M170-420L-90-24q70 22 150 0z")), fill("ground", below(52)), fill("sun", across(44, (x) => arch(x - 6, 52, 12, 7))),
       mirrored(() => [fill("red", "M90-600V-290Q110-160 208-112Q184-70 180-20H520V-600z"),
         line("near", 3, "M130-290Q146-180 218-116M180-290Q190-190 228-120M222-100q-14 40-14 78M250-290V-22M300-290V-22M360-290V-22M430-290V-22"), line("gold", 7, "M206-110l38-8")]),
       fill("red", box(-520, -280, 1040, 500), across(104, (x) => disc(x, -282, 54, 26))), line("near", 2, across(104, (x) => `M${x - 52}-278V-700`)),
       line("gold", 4, across(104, (x) => `M${x - 52}-276a54 26 0 0 0 104 0`)),
-      times(5, (row) => fill(row % 2 ? "deep" : "red", across(52, (x) => arch(x + (row % 2) * 26 - 23, 62 + row * 46, 46, 50)))),
+      times(5, (row) => fill(row % 2 ? "deep" : "blue", across(52, (x) => arch(x + (row % 2) * 26 - 23, 128 + row * 46, 46, 50)))),
     ],
     road: () => [
       sky(10, -205), fill("far", hills(80, 130, 70, 110, 140, 80)), tree(-14, 2, 0.9), tree(-268, 2, 1.2), tree(-350, 2), tree(350, 2, 1.1),

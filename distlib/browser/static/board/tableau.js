@@ -4,9 +4,10 @@
 (() => {
   const { el, svg, fill, least } = dsBoard;
   const [WIDTH, ABOVE, BELOW] = [490, 170, 10]; // the acting area, measured from the floor
-  const FOREGROUND = 24; // any more room than this goes to the sky, which has more to look at than the ground
+  const LANE_PIXELS = 88; // the room that one row of envelopes needs
+  const DRIFT_PIXELS = 40; // how far off centre the camera may stay, rather than move again
   const SCENERY_WIDTH = 1000;
-  const [SMALLEST_UNIT, LARGEST_UNIT] = [0.56, 1.2]; // pixels
+  const [SMALLEST_UNIT, LEGIBLE_UNIT, LARGEST_UNIT] = [0.56, 0.8, 1.42]; // pixels
   const WORTH_ZOOMING = 1.12;
   const PUPPET_UNIT = 1.15;
 
@@ -81,22 +82,28 @@
       const all = (selector) => [...network.querySelectorAll(selector)];
       return [
         ...all(".db-envelope[style*=top]").map((part) => at(parseFloat(part.style.top), part)),
-        ...all(".db-tray rect, .db-todo[data-place=network], .db-stamp:not(:empty)").map((part) => part.getBoundingClientRect()),
+        ...all(".db-tray rect, .db-todo[data-place=network]").map((part) => part.getBoundingClientRect()),
+        ...all(".db-stamp > *").map((part) => at(part.offsetTop, part)),
       ];
     }
 
-    /* Point the camera at the largest clear band of the network, moving it no further than necessary. */
+    /* Point the camera at the middle of the network, with room for a row of envelopes on either side, so that most moves
+     * leave it still. If more is in the way, it moves into the largest clear band, but no further than necessary. */
     aim() {
       const { scenery, network, camera } = this;
       if (!this.isShown || !scenery.offsetWidth) return;
       const { top: origin, width } = scenery.getBoundingClientRect();
-      const { top, bottom } = tallestGap(network.getBoundingClientRect(), this.obstacles());
-      const fitting = Math.min(width / WIDTH, LARGEST_UNIT, Math.max((bottom - top) / (ABOVE + BELOW), SMALLEST_UNIT, width / SCENERY_WIDTH));
+      const band = network.getBoundingClientRect();
+      const { top, bottom } = tallestGap(band, this.obstacles());
+      const resting = Math.max(LEGIBLE_UNIT, (band.height - 2 * LANE_PIXELS) / (ABOVE + BELOW));
+      const clear = Math.min(resting, (bottom - top) / (ABOVE + BELOW));
+      const fitting = Math.min(width / WIDTH, LARGEST_UNIT, Math.max(clear, SMALLEST_UNIT, width / SCENERY_WIDTH));
       const isSteady = camera?.width === width && camera.unit <= fitting && fitting < camera.unit * WORTH_ZOOMING;
       const unit = isSteady ? camera.unit : fitting;
       const [highest, lowest] = [top - origin + ABOVE * unit, bottom - origin - BELOW * unit];
-      const best = Math.max((highest + lowest) / 2, lowest - FOREGROUND * unit);
-      const floor = isSteady && highest <= camera.floor && camera.floor <= lowest && best - camera.floor < FOREGROUND ? camera.floor : best;
+      const middle = band.top - origin + (band.height + (ABOVE - BELOW) * unit) / 2;
+      const wanted = isSteady && Math.abs(camera.floor - middle) < DRIFT_PIXELS ? camera.floor : middle;
+      const floor = highest > lowest ? (highest + lowest) / 2 : Math.max(highest, Math.min(lowest, wanted));
       if (camera) scenery.classList.add("db-panning"); // the first picture appears without a pan
       this.camera = { width, unit, floor };
       styled(scenery, { unit, floor });
