@@ -1,5 +1,7 @@
 """In the cover's third round, the first round's attack fails, and a delayed commit message pays Bob twice."""
 
+from itertools import pairwise
+
 import pytest
 
 from distlib import explore
@@ -38,3 +40,16 @@ def test_a_commit_that_is_held_back_across_a_restart_pays_bob_twice():
     scene = board.scene(last_frame(board, *board.display.prelude, *keys, *commits)["run"])
     assert scene["won"]["harm"] == "$40 appeared"
     assert [node["figure"] for node in scene["nodes"] if node["id"] != "coordinator"] == ["$60", "$180"]
+
+
+def test_every_move_of_the_first_rounds_attack_changes_the_tableau():
+    moves = [
+        *map(Move, games.board(NAME).display.prelude),
+        Move("deliver p2", crash_after=1),
+        *map(Move, ("deliver coordinator>p1 Decision", "start", "deliver coordinator>p2 Recover")),
+        *map(Move, ("deliver p2>coordinator Ask", "deliver coordinator>p2 Decision")),
+    ]
+    board = games.board("cover-hasty")
+    scenes = [board.scene(frame["run"]) for frame in scripted_frames(board, moves)]
+    assert scenes[-1]["won"]["harm"] == "$40 vanished"
+    assert all(before["tableau"] != after["tableau"] for before, after in pairwise(scenes))

@@ -7,9 +7,10 @@ out, and any message may be lost or duplicated.
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Sequence
+from collections.abc import Hashable, Iterable, Sequence
 from dataclasses import replace
 from importlib import import_module
+from itertools import permutations
 from typing import Any
 
 from distlib.browser._board.board import Board
@@ -20,11 +21,12 @@ from distlib.browser._board.displays.banks import (
     TRANSFER,
     Banks,
     HastyBanks,
-    StreetBanks,
     is_decision,
     state_of,
     tpc,
 )
+from distlib.browser._board.tableaux.banknote import Account, Progress, Robot, long_wait, overruled, street
+from distlib.browser._board.tableaux.pieces import Piece
 from distlib.node import Map, Save, World
 from distlib.runtimes.trace import Kind
 
@@ -33,17 +35,67 @@ mistakes: Any = import_module("distlib.transactions.two_phase_commit.mistakes")
 AMOUNT = 40
 
 
-def _states(step: Happening) -> list[str]:
-    """Return the state of the transfer at the coordinator and at each bank, after a step."""
-    return [state_of(name, step.after) for name in ("coordinator", *OWNERS)]
+def _states(world: World) -> list[str]:
+    """Return the state of the transfer at the coordinator and at each bank."""
+    return [state_of(name, world) for name in ("coordinator", *OWNERS)]
 
 
 def _blocks_both_banks(step: Happening) -> bool:
-    return step.after.nodes["coordinator"] is None and _states(step) == ["", tpc.IN_DOUBT, tpc.IN_DOUBT]
+    return _is_blocked(step.after)
 
 
-class _Tutorial(HastyBanks):
-    """The first game, in which the banks can't crash, so only the coordinator shows its memory and its disk."""
+def _is_blocked(world: World) -> bool:
+    return world.nodes["coordinator"] is None and _states(world) == ["", tpc.IN_DOUBT, tpc.IN_DOUBT]
+
+
+def _is_overruled(world: World) -> bool:
+    return _states(world) == [tpc.ABORTED, tpc.IN_DOUBT, tpc.IN_DOUBT]
+
+
+def _commits_for(bank: str, world: World) -> int:
+    """Return how many commit messages a bank has obeyed or could still receive, counting at most one as obeyed."""
+    in_flight = world.in_flight.count(("coordinator", bank, tpc.Decision(TRANSFER, tpc.COMMITTED)))
+    return in_flight + int(state_of(bank, world) == tpc.COMMITTED)
+
+
+def _victims(world: World) -> list[str]:
+    """Return the banks whose abort would split the payment, starting with any that has no commit message coming."""
+    pairs = permutations(OWNERS)
+    banks = [bank for bank, other in pairs if state_of(bank, world) == tpc.IN_DOUBT and _commits_for(other, world)]
+    return sorted(banks, key=lambda bank: (_commits_for(bank, world), bank == "p1"))
+
+
+class StreetBanks(Banks):
+    """Has Alice and Bob act out the payment."""
+
+    def tableau(self, world: World) -> Iterable[Piece]:
+        """Return Alice, Bob, the coordinator and the $40."""
+        return street(self._account("p1", world), self._account("p2", world), self._robot(world))
+
+    def _account(self, bank: str, world: World) -> Account:
+        commits: Sequence[Progress] = ("committed nothing", "committed", "committed twice")
+        progress: dict[str, Progress] = {
+            tpc.IN_DOUBT: "promised",
+            tpc.ABORTED: "aborted",
+            tpc.COMMITTED: commits[abs(self.balance(bank, world) - OPENING) // AMOUNT],
+        }
+        is_asking = (bank, "coordinator", tpc.Ask(TRANSFER)) in world.in_flight
+        return Account(progress.get(state_of(bank, world), "idle"), is_asking, world.nodes[bank] is None)
+
+    def _robot(self, world: World) -> Robot:
+        coordinator: Any = world.nodes["coordinator"]
+        if coordinator is None:
+            return "down"
+        if coordinator.missing:
+            return "counting" if len(coordinator.missing[TRANSFER]) == 1 else "listening"
+        decision = state_of("coordinator", world)
+        if decision == tpc.ABORTED:
+            return "guessing" if any(_commits_for(bank, world) for bank in OWNERS) else "abort"
+        return "commit" if decision else "blank"
+
+
+class _Tutorial(StreetBanks, HastyBanks):
+    """A game in which the banks can't crash, so only the coordinator shows its memory and its disk."""
 
     def status(self, name: str, world: World) -> Label:
         return Label("hasn’t voted") if name in OWNERS and not state_of(name, world) else super().status(name, world)
@@ -53,6 +105,31 @@ class _Tutorial(HastyBanks):
 
     def disk(self, name: str, saved: Any) -> str:
         return "" if name in OWNERS else super().disk(name, saved)
+
+    def explain(self, step: Happening) -> str:
+        if step.kind is Kind.START and not state_of(step.name, step.after):
+            return "It finds no decision. A waiting bank will ask for one when it gets “I’m back”."
+        return super().explain(step)
+
+
+class _Vanishing(_Tutorial):
+    """The first game. Once the player has made the coordinator forget a commit, each caption names the next move."""
+
+    def explain(self, step: Happening) -> str:
+        victims = _victims(step.after)
+        if step.is_ignored or not victims or state_of("coordinator", step.after) == tpc.COMMITTED:
+            return super().explain(step)
+        victim = self.name(victims[0])
+        match step.kind, step.subject:
+            case Kind.START, _:
+                return f"It has forgotten its “Commit”, so your trap is set. Deliver “I’m back” to {victim}."
+            case Kind.DELIVER, tpc.Recover() if not state_of("coordinator", step.after):
+                return "It takes the bait and asks what was decided. Deliver its question."
+            case Kind.DELIVER, tpc.Ask() if is_decision(step):
+                return f"With nothing on disk, it aborts! Spring the trap: deliver “Abort” to {victim}."
+            case Kind.DELIVER, tpc.Decision() if step.after.nodes["coordinator"] is None:
+                return "It commits, and can’t undo that. Now restart the coordinator."
+        return super().explain(step)
 
 
 class _GenerousBank(tpc.Bank):  # type: ignore[misc]
@@ -90,6 +167,9 @@ class _Windfall(_Tutorial):
     def _is_paid_twice(self, world: World) -> bool:
         return self.balance("p2", world) > OPENING + AMOUNT
 
+    def _robot(self, world: World) -> Robot:
+        return "repeating" if _commits_for("p2", world) > 1 else super()._robot(world)
+
     def status(self, name: str, world: World) -> Label:
         if name == "p2" and self._is_paid_twice(world):
             return Label("committed twice", "bad")
@@ -100,6 +180,12 @@ class _Windfall(_Tutorial):
             return "Another “Commit”, another $40. It never checks whether it has already paid Bob."
         if step.kind is Kind.START and state_of(step.name, step.after):
             return "Your fix works: the decision is still on its disk."
+        if step.kind is Kind.DELIVER and not step.is_ignored:
+            commits = _commits_for("p2", step.after)
+            if isinstance(step.subject, tpc.Recover) and step.name == "p2" and commits:
+                return "It can’t see the “Commit” that you’re holding back, so it asks. Deliver its question."
+            if isinstance(step.subject, tpc.Ask) and step.source == "p2" and commits > 1:
+                return "It helpfully sends a second “Commit”. Make sure that Bob’s bank gets both."
         return super().explain(step)
 
     def warning(self, world: World) -> str:
@@ -175,7 +261,7 @@ class CarefulBanks(StreetBanks):
         ),
         Guarantee(
             "If both banks vote yes, Bob gets paid.",
-            lambda step: _states(step) == [tpc.ABORTED, tpc.IN_DOUBT, tpc.IN_DOUBT],
+            lambda step: _is_overruled(step.after),
             hint="A vote counts only once it arrives. How long will the coordinator wait for it?",
             flaw="If a vote is late, the coordinator times out and aborts.",
             headline="Two yes votes, no payment",
@@ -194,6 +280,12 @@ class CarefulBanks(StreetBanks):
     )
     triumph = "Every dollar is safe"
 
+    def tableau(self, world: World) -> Iterable[Piece]:
+        """Return the payment, or the scene that belongs to a broken guarantee."""
+        if _is_blocked(world):
+            return long_wait()
+        return overruled() if _is_overruled(world) else super().tableau(world)
+
     def timer(self, name: str, timer: Hashable) -> str:
         """Return what a node does when it times out."""
         return "Ask for news" if name in OWNERS else "Time out: abort"
@@ -204,7 +296,7 @@ class CarefulBanks(StreetBanks):
 
 
 DISPLAYS: dict[str, Banks] = {
-    "cover-hasty": _Tutorial(dollars_per_unit=1),
+    "cover-hasty": _Vanishing(dollars_per_unit=1),
     "cover-twice": _Windfall(dollars_per_unit=1),
     "cover-careful": CarefulBanks(dollars_per_unit=1),
 }

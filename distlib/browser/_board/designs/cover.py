@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from distlib.browser._board.changes.script import Move
-from distlib.browser._board.cover import AMOUNT, CarefulBanks, mistakes, payment
+from distlib.browser._board.cover import AMOUNT, CarefulBanks, StreetBanks, mistakes, payment
 from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option, Panel
 from distlib.browser._board.display import Happening, Label
 from distlib.browser._board.displays.banks import OPENING, OWNERS, TRANSFER, HastyBanks, state_of, tpc
@@ -52,7 +52,7 @@ class _ReportingBank(tpc.Bank):  # type: ignore[misc]
         return super().on_message(source, message)
 
 
-class _Banks(HastyBanks):
+class _Banks(StreetBanks, HastyBanks):
     """Shows any of the designs."""
 
     triumph = CarefulBanks.triumph

@@ -227,11 +227,7 @@ class Banks(Display):
         return f"${gap} vanished" if gap > 0 else f"${-gap} out of thin air"
 
 
-class StreetBanks(Banks):
-    """Shows Alice, Bob and the payment in the scenery as well."""
-
-
-class HastyBanks(StreetBanks):
+class HastyBanks(Banks):
     """The story of the coordinator that announces its decision before logging it."""
 
     title = "Make $40 vanish"
