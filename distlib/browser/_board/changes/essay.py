@@ -264,7 +264,7 @@ _HOTFIXES = (
     ),
     Change(
         title="Wait, but not forever",
-        boast="Take two: one server in charge at a time, and Ann never waits long.",
+        boast="Take three: one server in charge at a time, and Ann never waits long.",
         last_word="Two servers in charge. In management, we call that a matrix.",
         star=2,
         rule="After sending the file, the old server refuses saves. It calls off the move if “Got the file” is slow.",

@@ -157,7 +157,7 @@ class _InTheFishTank(_Deadline):
 
     def stake(self, world: World) -> Stake:
         """Say what has become of the save."""
-        return Stake("The guppy ate that save. Ann still has a copy.", "bad")
+        return Stake("The guppy ate it, so Ann’s essay isn’t saved.", "bad")
 
 
 class _MissedDeadline(_Deadline):

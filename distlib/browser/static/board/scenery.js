@@ -110,7 +110,8 @@
       sky(150, -235), skyline("far", 52, 150),
       fill("mid", box(-21, 0, 42, 190), gable(-27, -190, 54, 52)), fill("glow", disc(0, -164, 14), arch(-6, -96, 12, 30)), line("deep", 2, "M0-173v9l6 4"),
       mirrored(() => [terrace(278, 3, "red"), terrace(356, 4, "mid"), terrace(434, 3, "gold"), terrace(512, 4, "blue")]),
-      standIn(bank(-142, "blue"), bank(142, "red")), street(), standIn(tree(0, 10, 0.85), lamppost(-240, 14), lamppost(240, 14)),
+      standIn(bank(-142, "blue"), bank(142, "red")),
+      fill("ground", below(0)), fill("sand", disc(0, 26, 262, 22)), standIn(tree(0, 10, 0.85), lamppost(-240, 14), lamppost(240, 14)),
     ],
     harbour: () => [
       sky(-110, -150, 36), birds(20, -220), fill("far", hills(130, 100, 50, 30, 60, 110, 80)), fill("ground", below(-44)),
