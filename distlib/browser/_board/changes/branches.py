@@ -145,7 +145,7 @@ class Marked(Friends):
     def stake(self, world: World) -> Stake:
         """Return the total, and whether it is final."""
         if self.is_settled(world):
-            return self.total(world, "Every dollar is counted, so they get the puppy.", "good")
+            return self.total(world, "Every dollar is counted exactly once.", "good")
         if self.harm(world):
             is_short = self.error(world) < 0
             return self.total(world, "Nobody counted the $20." if is_short else "The $20 was counted twice.", "bad")
@@ -163,7 +163,7 @@ class _Ring(Marked):
     def dead_end(self, world: World) -> str:
         ann, bob, _ = world.of(MarkingBranch)
         is_for_ann = ann.balance > OPENING or any(route[:2] == ("b", "a") for route in world.in_flight)
-        if bob.balance == self.bob_keeps and not is_for_ann:
+        if bob.balance < OPENING and not is_for_ann:
             return "The $20 takes the same route as the marker, so neither can overtake the other."
         if ann.in_flight:
             return "Bob paid before he counted, so Ann was right to add the $20."
@@ -252,11 +252,12 @@ CHANGES: dict[str, tuple[Change, ...]] = {
         Change(
             title="Share one marker",
             star=1,
-            rule="Friends add late money until the marker arrives. The marker goes from Bob to Cat to Ann.",
-            so_far="Ann and Cat have counted, so Bob’s $20 is late money, whichever one he pays.",
+            rule="One marker does a lap: Bob to Cat to Ann. Until it reaches them, Cat and Ann add any money they get.",
+            so_far="Ann and Cat have counted. Bob can pay either of them $20, and mails the marker when he counts.",
             why=(
-                "Bob’s $20 went straight to Ann, but his marker went through Cat. One overtook the other, so Ann "
-                "was wrong about whether he had counted it. A marker protects only its own route, or “channel”."
+                "Bob’s $20 went straight to Ann, but his marker went through Cat. When the marker overtakes the $20, "
+                "Ann stops adding too soon ($280). When the $20 overtakes the marker, it’s counted twice ($320). Every "
+                "route, or “channel”, needs its own marker."
             ),
             hint="Mail on one route stays in order. Does all of Bob’s money take the marker’s route?",
             boast="Markers work, but stamps cost money. One marker will do for everybody.",
@@ -267,7 +268,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
         Change(
             title="Count when Ann says so",
             star=2,
-            rule="Only Ann’s “Count!” makes a friend count. Money that arrives after a marker is still left out.",
+            rule="Friends count only on Ann’s “Count!”. They include a payment only if it beats its sender’s marker.",
             so_far="Now every route that carries money gets a marker. Bob owes Cat $20, and Cat owes Ann $20.",
             why=(
                 "Bob counted the $20, then mailed it to Cat. She passed it on before she counted, so it reached Ann "

@@ -16,7 +16,6 @@ from distlib.browser._board.changes.branches import (
 from distlib.browser._board.changes.script import Move
 from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option, Panel
 from distlib.browser._board.displays.branches import OPENING, TOTAL, snapshot
-from distlib.browser._board.tableaux.branches import BILL
 from distlib.node import Step, World
 
 
@@ -54,7 +53,7 @@ class _Designed(Marked):
     """Shows any of the designs. Every step that is shown has a note in its script."""
 
     triumph = "The puppy comes home"
-    bob_keeps = OPENING - 2 * BILL
+    prize = "puppy"
 
     def harm(self, world: World) -> str:
         if adds_up(world):

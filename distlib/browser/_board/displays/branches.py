@@ -8,7 +8,7 @@ from typing import Any, ClassVar
 
 from distlib.browser._board.display import Display, Entry, Experiment, Guarantee, Happening, Label, Stake
 from distlib.browser._board.displays.story import Story
-from distlib.browser._board.tableaux.branches import BILL, Payment, Pet, Saver, marker_lesson, savings_club
+from distlib.browser._board.tableaux.branches import Payment, Pet, Saver, marker_lesson, savings_club
 from distlib.browser._board.tableaux.pieces import Piece
 from distlib.node import World
 
@@ -101,8 +101,8 @@ class Friends(Story):
     names: ClassVar = {"a": "Ann", "b": "Bob", "c": "Cat"}
     symbols: ClassVar = dict.fromkeys(names, "person")
     acted_out = tuple(names)
-    bob_keeps = OPENING - BILL
-    """Bob's savings apart from the $20 bills that he can mail."""
+    prize: Pet = ""
+    """What Ann buys if the total is right. The puppy is kept for the last round."""
     pets: tuple[Pet, Pet] = ("guppy", "pony")
     """What Ann buys if the total is too low, and if it is too high."""
 
@@ -134,15 +134,13 @@ class Friends(Story):
             if isinstance(each, snapshot.Money)
         ]
         error = self.error(world)
-        pet: Pet = self.pets[error > 0] if error else "puppy" if self.is_settled(world) else ""
+        pet: Pet = self.pets[error > 0] if error else self.prize if self.is_settled(world) else ""
         return savings_club([self._saver(name, world) for name in self.names], mail, pet)
 
     def _saver(self, name: str, world: World) -> Saver:
         node: Any = world.nodes[name]
-        own = self.bob_keeps if name == "b" else OPENING
-        balance = node.balance - self.aside(node)
-        bills, late = max(0, balance - own) // BILL, self.late_money(name, world)
-        return Saver(self.name(name), balance, bills, node.recorded, late, self.aside(node))
+        aside = self.aside(node)
+        return Saver(self.name(name), node.balance - aside, node.recorded, self.late_money(name, world), aside)
 
     def progress(self, name: str, world: World) -> Label:
         """Return whether a friend has counted, and whether Bob's count includes the $20."""
@@ -153,27 +151,29 @@ class Friends(Story):
     def anns_status(self, world: World) -> Label:
         """Return Ann's reaction to the total."""
         if error := self.error(world):
-            return Label(f"spends ${error} too much" if error > 0 else f"thinks they’re ${-error} short", "bad")
+            return Label(f"Pony: ${TOTAL + error}" if error > 0 else f"Just a guppy: ${TOTAL + error}", "bad")
         if self.is_settled(world):
-            return Label("choosing a name", "good")
-        return Label("has counted" if uncounted(world) else "adding up the counts")
+            return Label(f"Puppy fund: ${TOTAL}", "good")
+        return Label(f"counted ${_balances(world)[0]}" if uncounted(world) else "adding up the counts")
 
     def celebration(self, name: str, world: World) -> Label | None:
         """Return what Bob or Cat is doing, if the friends have earned their puppy."""
         return Label(_CHORES[name], "good") if self.is_settled(world) else None
 
     def total(self, world: World, note: str, tone: str) -> Stake:
-        """Return a stake that shows the sum. Late money is included only after everybody has counted."""
+        """Return a stake that shows the sum of the counts and any late money."""
         friends: list[Any] = [world.nodes[name] for name in _LEFT_TO_RIGHT]
         terms = ["?" if each.recorded is None else f"${each.recorded}" for each in friends]
-        if uncounted(world):
-            return Stake(note, tone, [("Total", " + ".join(terms))])
         counts, late = sum(_balances(world)), sum(self.late_money(name, world) for name in self.names)
+        if uncounted(world):
+            return Stake(note, tone, [("Total", " + ".join([*terms, f"${late} late"] if late else terms))])
         addition = f"${counts} + ${late} late" if late else " + ".join(terms)
         return Stake(note, tone, [("Total", f"{addition} = ${counts + late}")])
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        """Return a friend's current balance, or the count once recorded. For Ann, add the pet, if any."""
+        """Return a friend's current balance, or the count once recorded. Ann's count is in the stake."""
+        if name == "a":
+            return None
         node: Any = world.nodes[name]
         shade = [*self.names].index(name)
         if node.recorded is None:
@@ -181,14 +181,7 @@ class Friends(Story):
         else:
             late = f" +\xa0${added}\xa0late" if (added := self.late_money(name, world)) else ""
             money = Entry(f"Wrote down ${node.recorded}{late}", shade=shade, symbol="piggy")
-        return [money, self._pet(world)] if name == "a" and (self.error(world) or self.is_settled(world)) else [money]
-
-    def _pet(self, world: World) -> Entry:
-        if (error := self.error(world)) > 0:
-            return Entry(f"Pony: ${TOTAL + error}", shade=4, symbol="pony")
-        if error:
-            return Entry("Just a guppy", shade=3, symbol="fish")
-        return Entry(f"Puppy: ${TOTAL}", shade=3, symbol="puppy")
+        return [money]
 
     def message_from(self, source: str, message: Any) -> Label:
         """Return the label of a payment or a marker. Ann's markers start the count, so they read differently."""
@@ -218,6 +211,11 @@ class _Markers(Friends):
         """Return Cat's status once she has counted."""
         return Label("has counted")
 
+    def message_from(self, source: str, message: Any) -> Label:
+        """Label a marker with what it says, because the player meets it before learning its name."""
+        label = super().message_from(source, message)
+        return label._replace(text="I’ve counted", detail="") if label.detail else label
+
     def is_redundant(self, target: str, message: Any) -> bool:
         """Hide the markers that return to Ann, because nobody pays her."""
         return target == "a"
@@ -231,15 +229,15 @@ class _Markers(Friends):
                 return f"Money doesn’t trigger a count, so it just goes into {friend}’s piggy bank."
             case snapshot.Money(amount=amount) if _is_open(step.name, step.before):
                 payer = self.name(PAYERS[step.name])
-                return f"It came before {payer}’s marker, so {payer} didn’t count it. {friend} adds it."
+                return f"It came before {payer}’s “I’ve counted”, so {payer} didn’t count it. {friend} adds it."
             case snapshot.Money(amount=amount):
                 payer = self.name(PAYERS[step.name])
-                return f"It came after {payer}’s marker, so {payer} has already counted it."
+                return f"It came after {payer}’s “I’ve counted”, so {payer} has already counted it."
             case "look" if node.recorded is None:
                 return f"{friend} counts ${node.balance} and mails “Count!” to the others."
             case snapshot.Marker() if node.recorded is None:
                 other = self.name("c" if step.name == "b" else "b")
-                return f"{friend} counts ${node.balance}, and mails {other} a marker, which says “I’ve counted”."
+                return f"{friend} counts ${node.balance}, and mails {other} a note: “I’ve counted”."
             case snapshot.Marker() if _is_open(step.name, step.before) and not _is_open(step.name, step.after):
                 payer = self.name(PAYERS[step.name])
                 return f"Now {friend} knows that {payer} has counted."
@@ -254,7 +252,7 @@ class _Markers(Friends):
     def stake(self, world: World) -> Stake:
         """Return how much of the money the snapshot has found."""
         if self.is_settled(world):
-            return self.total(world, "Every dollar is counted, so they get the puppy.", "good")
+            return self.total(world, "Every dollar is counted exactly once.", "good")
         return self.total(world, self.mistake(world) or self._still_to_do(world), "bad" if self.harm(world) else "wait")
 
     def mistake(self, world: World) -> str:
@@ -266,7 +264,7 @@ class _Markers(Friends):
             return "No puppy until all three have counted."
         if _payments(world):
             return "Some money is still in the mail."
-        return "One last marker is in the mail." if _paid_to_cat(world) else "Bob still owes Cat $20."
+        return "Bob’s “I’ve counted” is in the mail." if _paid_to_cat(world) else "Bob still owes Cat $20."
 
 
 class _WithoutLateMoney(_Markers):
@@ -307,12 +305,12 @@ class _Savings(_Markers):
     title = "Money in flight"
     story = (
         "Ann, Bob and Cat have saved exactly $300 for a puppy. Ann wants to check that it’s all there, but Bob is "
-        "about to mail Cat $20. Mail from one friend to another arrives in order. Bob and Cat count when “Count!” "
-        "or a marker arrives, then mail each other a marker: “I’ve counted”."
+        "about to mail Cat $20. Bob and Cat each count their own piggy bank once, as soon as they hear that the count "
+        "has begun."
     )
     goal = "Get a final total that isn’t $300."
     prelude = ("timer a b", "deliver a>b Money", "timer a look")
-    opening = "Three friends have saved $300 for a puppy. Ann has chalked up her count, and mailed “Count!”."
+    opening = "Three friends have saved $300 for a puppy. Ann has counted her share, and Bob owes Cat $20."
     normal = "The money keeps moving, and the friends still count all $300."
     experiments = (
         Experiment(
@@ -330,7 +328,7 @@ class _Savings(_Markers):
         Experiment(
             "The $30 heist",
             "Make everybody’s first count miss both payments.",
-            "Cat’s marker reached Bob before the $10 did, so both payments were in the mail.",
+            "Cat’s note reached Bob before the $10 did, so both payments were in the mail.",
             lambda step: _balances(step.after) == [90, 80, 100] != _balances(step.before),
         ),
     )
@@ -341,41 +339,41 @@ class _Savings(_Markers):
             hint="Where could the $20 be, if it isn’t in anybody’s piggy bank?",
             headline="Ann settles for a guppy",
             why=(
-                "Bob had already mailed the $20 when he counted, and Cat didn’t have it yet when she counted. Money "
-                "that is in the mail, and in nobody’s piggy bank, is “in flight”."
+                "Bob counted after mailing the $20, and Cat counted before it arrived, so both missed it: it was “in "
+                "flight”. Money that reaches a friend who has already counted is “late money”."
             ),
             last_word="Fine, Cat can add any late money. Does the guppy fetch?",
             display=_WithoutLateMoney(),
             dead_end=_why_not_missed,
         ),
         Guarantee(
-            "Adding late money never counts it twice.",
+            "Cat can safely add any money that comes late.",
             lambda step: _doubled(step.after) > _doubled(step.before),
             hint="Could Cat receive $20 that Bob has already counted?",
             headline="Ann orders a pony",
             why=(
-                "Bob counted the $20 before he mailed it, and Cat added it again. She had a clue: his marker arrived "
-                "before the money."
+                "Bob counted the $20 before he mailed it, and Cat added it again. She had a clue: his “I’ve counted” "
+                "note, which is called a marker, arrived before the money."
             ),
-            flaw="Adding money that follows the marker makes $320.",
+            flaw="If Bob counts and then pays, Cat makes it $320.",
             last_word="Think of it as a very tall puppy.",
-            rule="If money reaches Cat after she has counted, she adds it to the total.",
+            rule="Money is “late” if it reaches Cat after she has counted. She adds it all, whenever Bob mailed it.",
             display=_WithAllLateMoney(),
             dead_end=why_not_doubled,
         ),
         Guarantee(
             "Cat can always tell if Bob counted the $20.",
-            rule="Bob mails his marker as soon as he counts, and his mail arrives in order.",
+            rule="On counting, Bob mails Cat a “marker”: a note that says “I’ve counted”. His mail arrives in order.",
         ),
     )
     hint = "Can the $20 overtake Bob’s marker, or the other way round?"
     why = (
-        "Bob’s mail arrives in order. If the $20 comes before his marker, he paid before counting, so Cat adds it. "
-        "If the marker comes first, he has already counted the $20."
+        "Bob’s “I’ve counted” note is called a marker, and his mail arrives in order. If the $20 comes before the "
+        "marker, he paid before counting, so Cat adds it. If it comes after, he has already counted it."
     )
     triumph = "They get the puppy"
     boast = "It’s three piggy banks. How hard can counting be?"
-    last_word = "Exactly $300. I trust you’ll name it after me."
+    last_word = "Exactly $300. Before you buy anything, I have a few savings to suggest."
     normal_moves = (
         *prelude,
         "timer b c",
@@ -386,7 +384,7 @@ class _Savings(_Markers):
     )
 
     def tableau(self, world: World) -> Iterable[Piece]:
-        """Return the friends with their money, or the rule for late money once it has earned them the puppy."""
+        """Return the friends with their money, or the rule for late money once the total is right."""
         return marker_lesson() if self.is_settled(world) else super().tableau(world)
 
     def mistake(self, world: World) -> str:

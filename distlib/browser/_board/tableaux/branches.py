@@ -18,11 +18,10 @@ BILL = 20  # dollars
 
 
 class Saver(NamedTuple):
-    """A friend's money in dollars, and the number of $20 bills in the piggy bank, which excludes the money `aside`."""
+    """A friend's money in dollars. The `balance` excludes the money `aside`."""
 
     name: str
     balance: int
-    bills: int
     recorded: int | None
     late: int
     aside: int
@@ -38,10 +37,10 @@ class Payment(NamedTuple):
 
 _DOG, _HORSE, _FISH = picture("dog"), picture("horse"), picture("tropical-fish")
 _BONE, _HEART, _BUBBLES, _FLAG = picture("bone"), picture("red-heart"), picture("bubbles"), picture("chequered-flag")
-_PLACES = {"Bob": -193, "Ann": -42, "Cat": 193}
-_PLACES_WITH_PET = {**_PLACES, "Ann": -86}
+_PLACES = {"Bob": -182, "Ann": -8, "Cat": 182}
+_PLACES_WITH_PET = {**_PLACES, "Ann": -76}
 _FACING = {"Bob": 1, "Ann": 1, "Cat": -1}
-_TO_PIGGY_BANK = 67
+_TO_PIGGY_BANK = 32
 _MOODS: dict[str, Mood] = {"puppy": "happy", "guppy": "suspicious", "racing guppy": "suspicious"}
 
 _GLYPHS = {
@@ -61,15 +60,15 @@ _GLYPHS = {
 }
 """Handwritten characters, each 10 units wide and 16 tall, as relative paths from the top left corner."""
 _ROUTES = {
-    ("Ann", "Bob"): (-118, -92, "M-120-86v22m-7-7l7 7l7-7"),
-    ("Bob", "Ann"): (-120, -79, "M-108-76q8 12 28 14m-9-8l9 8l-10 6"),
-    ("Bob", "Cat"): (84, -126, "M104-118q20 16 22 52m-8-8l8 8l7-9"),
-    ("Cat", "Ann"): (72, -126, "M50-116q-22 14-24 50m-7-9l7 9l8-8"),
+    ("Ann", "Bob"): (-96, -74, "M-74-60h-44m8-7l-8 7l8 7"),
+    ("Bob", "Ann"): (-96, -74, "M-118-60h44m-8-7l8 7l-8 7"),
+    ("Bob", "Cat"): (86, -74, "M64-60h44m-8-7l8 7l-8 7"),
+    ("Cat", "Ann"): (86, -74, "M108-60h-44m8-7l-8 7l8 7"),
 }
 """Where a payment hovers on each route, and the arrow that shows where it will land."""
 _PIG = disc(0, -30, 39, 26) + box(-20, 2, 13, 16) + box(20, 2, 13, 16)
 _WINGS = "M-22-16q-10-26-28-22q0 9 8 12q-5 6 4 8q2 8 16 8zM22-16q10-26 28-22q0 9-8 12q5 6-4 8q-2 8-16 8z"
-_CLOUD = disc(0, -26, 36, 26) + disc(-22, -16, 18) + disc(22, -16, 18) + disc(-50, 14, 6) + disc(-64, 26, 4)
+_CLOUD = disc(0, -26, 36, 26) + disc(-22, -16, 18) + disc(22, -16, 18) + disc(-47, -2, 5) + disc(-57, 2, 3)
 
 
 def savings_club(savers: Sequence[Saver], mail: Sequence[Payment], pet: Pet) -> Iterator[Piece]:
@@ -77,8 +76,8 @@ def savings_club(savers: Sequence[Saver], mail: Sequence[Payment], pet: Pet) -> 
     places = _PLACES_WITH_PET if pet else _PLACES
     is_sky_taken = any("Cat" in (each.payer, each.payee) for each in mail) or any(each.aside for each in savers)
     if not pet and not is_sky_taken:
-        yield Shape(_CLOUD, "white", 72, -118, key="dream")
-        yield Prop(_DOG, 72, -120, 48, key="pet")
+        yield Shape(_CLOUD, "white", 88, -78, key="dream")
+        yield Prop(_DOG, 88, -80, 48, key="pet")
     for saver in savers:
         x, facing = places[saver.name], _FACING[saver.name]
         yield from _chalkboard(saver, x)
@@ -96,19 +95,21 @@ def savings_club(savers: Sequence[Saver], mail: Sequence[Payment], pet: Pet) -> 
 
 
 def marker_lesson() -> Iterator[Piece]:
-    """Yield the friends with their puppy, beneath both orders in which the $20 and Bob's marker can arrive."""
+    """Yield the friends with an empty kennel, beneath both orders in which the $20 and Bob's marker can arrive."""
     for x, order, verdict in (
-        (-122, "$20, then marker", "Cat adds it"),
-        (122, "Marker, then $20", "Bob has counted it"),
+        (-118, "$20, then marker", "Cat adds it"),
+        (118, "Marker, then $20", "Bob has counted it"),
     ):
-        yield Shape(box(0, -102, 234, 72), "wood", x, key=f"{order} frame")
-        yield Shape(box(0, -106, 226, 64, 2), "ink", x, key=f"{order} board")
+        yield Shape(box(0, -102, 222, 72), "wood", x, key=f"{order} frame")
+        yield Shape(box(0, -106, 214, 64, 2), "ink", x, key=f"{order} board")
         yield Sign(order, x, -139, size=18)
         yield Sign(verdict, x, -108, "good", 18)
     for name, x in _PLACES_WITH_PET.items():
         yield replace(_owner(name, x, "puppy"), scale=0.85)
-    yield Prop(_DOG, 50, 8, 104, key="pet", motion="bounce")
-    yield from (Prop(_HEART, x, -58, 30, turn=x / 6 - 8, motion="bounce") for x in (-24, 122))
+    yield Shape("M-44 4v-56l44-34l44 34v56z", "wood", 54, key="kennel")
+    yield Shape("M-52-46l52-40l52 40", "red", 54, width=10, key="kennel roof")
+    yield Shape("M-20 4v-38a20 20 0 0 1 40 0v38z", "black", 54, key="kennel door")
+    yield Sign("Coming soon", 54, -2, "wait", turn=-5)
 
 
 def _writing(text: str, y: float, size: float, x: float = 0) -> str:
@@ -129,30 +130,28 @@ def _saver(saver: Saver, x: float, facing: int, *, is_paying: bool) -> Iterator[
     name, pig = saver.name, x + _TO_PIGGY_BANK * facing
     is_left = facing < 0
     if saver.aside:
-        yield from _set_aside(saver.aside, pig + 28 * facing)
+        yield from _set_aside(saver.aside, x + 96 * facing)
     is_out_of_date = saver.recorded is not None and saver.recorded + saver.late != saver.balance
     mood: Mood = (
         "worried" if is_out_of_date else "calm" if saver.recorded is None else "smug" if saver.late else "happy"
     )
     yield Person(name, x, 4, "wave" if is_paying else "stand", mood, is_flipped=is_left)
-    for number in range(saver.bills):
-        yield from _bill(BILL, pig + 8 * number, -52 - 27 * number, "$20", turn=-8 * facing)
     parts: tuple[tuple[str, Colour, float], ...] = (
         (_PIG, "pink", 0),
         (box(39, -20, 14, 18, 5) + "M16-53l13-10l3 18z", "pink", 0),
         ("M29-40v1M42-32v5M-39-32q-9-2-5-9", "ink", 3),
     )
     for path, colour, width in parts:
-        yield Shape(path, colour, pig, 2, width, is_flipped=is_left, key=f"{name}’s piggy bank")
+        yield Shape(path, colour, pig, 10, width, is_flipped=is_left, key=f"{name}’s piggy bank")
     balance = _writing(f"${saver.balance}", -27, 1, -2 * facing)
-    yield Shape(balance, "ink", pig, 2, 3, key=f"{name}’s balance", motion="bounce")
+    yield Shape(balance, "ink", pig, 10, 3, key=f"{name}’s balance", motion="bounce")
 
 
 def _set_aside(amount: int, x: float) -> Iterator[Piece]:
     """Yield a tall table with the money that a friend is keeping out of her count."""
-    yield Shape(box(-24, -4, 6, 68, 1) + box(24, -4, 6, 68, 1) + box(0, -70, 72, 7, 2), "wood", x, key="table")
-    yield from _bill(amount, x, -78, f"${amount}")
-    yield Sign("Set aside", x, -112, "wait", 17)
+    yield Shape(box(0, 4, 6, 70, 1) + box(0, -62, 60, 7, 2), "wood", x, key="table")
+    yield from _bill(amount, x, -70, f"${amount}")
+    yield Sign("Set aside", x, -102, "wait", 15)
 
 
 def _chalkboard(saver: Saver, x: float) -> Iterator[Piece]:
@@ -198,15 +197,15 @@ def _pet(pet: Pet) -> Iterator[Piece]:
         yield Prop(_DOG, 50, 8, 120, key="pet", motion="bounce")
         yield from (Prop(_HEART, x, y, 34, turn=x / 4 - 12, motion="bounce") for x, y in ((8, -122), (84, -112)))
     elif pet in ("guppy", "racing guppy"):
-        yield Shape("M-55-35Q-20 0 22-68", "red", width=3, key="lead")
+        yield Shape("M-45-35Q-20 0 22-68", "red", width=3, key="lead")
         yield Shape("M22-70C-14-36 8 4 30 4h44C96 4 118-36 82-70z", "white", key="bowl")
         yield Shape("M12-52C0-26 14 0 31 0h42C90 0 104-26 92-52z", "water", key="water")
         yield Shape(box(52, -64, 70, 10), "red", key="collar")
         yield Prop(_FISH, 52, -4, 48, key="pet", motion="sway")
-        yield Sign("Woof?", 58, -80, "speech", 18)
+        yield Sign("Woof?" if pet == "guppy" else "Lap 212!", 58, -80, "speech", 18)
     else:
         yield Prop(_HORSE, 64, 10, 162, key="pet", motion="shake")
-        yield Shape("M-55-35Q-10-30 14-88", "red", width=3, key="lead")
+        yield Shape("M-45-35Q-10-30 14-88", "red", width=3, key="lead")
         if pet == "laundered pony":
             yield Shape("M-22-46l10 54h136l10-54z", "blue", key="tub")
             yield Shape("".join(disc(x, -48, 13 + x % 3 * 2) for x in range(-14, 134, 20)), "white", key="suds")
