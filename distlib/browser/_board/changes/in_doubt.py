@@ -75,12 +75,12 @@ def _has_consent(world: World) -> bool:
 
 
 class _Presumption(Wedding):
-    goal = "Marry Bob off without his “I do”."
+    goal = "Tell Bob “Married” before he says “I do”."
     asks_registrar = True
     without_plug = (*COUPLE,)
 
     def memory(self, name: str, node: Any, changing: Sequence[str]) -> Sequence[tuple[str, str]] | None:
-        if name != REGISTRAR:
+        if name != REGISTRAR or TRANSFER in node.log:
             return None
         return [("", f"Wait for {COUPLE[partner]}") for partner in node.missing.get(TRANSFER, ())]
 
@@ -113,7 +113,7 @@ class _Presumption(Wedding):
 
     def warning(self, world: World) -> str:
         if state_of(REGISTRAR, world) == tpc.COMMITTED and not state_of("p2", world):
-            return "The register says “Married”. Somebody should tell Bob."
+            return "Bob is married. Now break the news."
         return super().warning(world)
 
     def harm(self, world: World) -> str:
@@ -138,7 +138,7 @@ def _has_one_husband(world: World) -> bool:
 
 
 class _Rebound(Wedding):
-    goal = "Get Ann married twice."
+    goal = "Marry Ann to Dan, and to Bob in the register."
     top = (_DAN, REGISTRAR)
     acted_out = (*top, *COUPLE)
     has_suitor = True
@@ -163,7 +163,7 @@ class _Rebound(Wedding):
 
     def status(self, name: str, world: World) -> Label:
         if self.harm(world) and name != REGISTRAR:
-            return Label({"p1": "married twice", "p2": "“Who’s Dan?”", _DAN: "“Who’s Bob?”"}[name], "bad")
+            return Label({"p1": "married twice", "p2": "married to Ann", _DAN: "“Who’s Bob?”"}[name], "bad")
         if name == _DAN:
             return Label("married to Ann", "good") if _has_married_dan(world) else Label("Ann’s plan B")
         if name == "p1" and _has_married_dan(world):
@@ -176,7 +176,8 @@ class _Rebound(Wedding):
         return "eloped" if name == "p1" and _has_married_dan(world) else super().doing(name, world)
 
     def tableau(self, world: World) -> Iterable[Piece]:
-        return two_husbands() if self.harm(world) else super().tableau(world)
+        bob_knows = state_of("p2", world) == tpc.COMMITTED
+        return two_husbands(bob_knows=bob_knows) if self.harm(world) else super().tableau(world)
 
     def dead_end(self, world: World) -> str:
         if state_of("p1", world) == tpc.COMMITTED:
@@ -184,7 +185,7 @@ class _Rebound(Wedding):
         return "Ann eloped before saying “I do”, so she can’t marry Bob too." if _has_married_dan(world) else ""
 
     def message(self, message: Any) -> Label:
-        return Label("Try again!", symbol="heart") if isinstance(message, _Reapply) else super().message(message)
+        return Label("Try again: I do", symbol="heart") if isinstance(message, _Reapply) else super().message(message)
 
     def twist(self, step: Happening, before: str, after: str) -> str:
         match step.name, step.subject:
@@ -249,7 +250,7 @@ _EVERYBODY_IN_DOUBT = (
     Change(
         title="Make it official",
         rule="Only the registrar can cancel. If Ann reads “It’s off” before “Married”, she elopes with Dan.",
-        so_far="Wedding 1 is off, but Ann hasn’t heard yet. Bob is asking for wedding 2. You can’t lose messages.",
+        so_far="Wedding 1 is off, but Ann hasn’t heard. Bob has sent “I do” for wedding 2. You can’t lose messages.",
         why=(
             "You delayed the “It’s off” from wedding 1 until Ann had said “I do” to wedding 2. The letter didn’t say "
             "which wedding it meant, so she married Dan too. That’s why every attempt needs its own transaction ID."

@@ -75,7 +75,7 @@ def _change_in(step: Happening) -> tuple[str, str]:
 class Wedding(Story):
     """Shows the couple and the registrar. A subclass tells the story of what a partner does while in doubt."""
 
-    goal = "Leave one married and one single."
+    goal = "Make them disagree about being married."
     scenery = "wedding"
     top: Sequence[str] = (REGISTRAR,)
     names: ClassVar = {**COUPLE, REGISTRAR: "Registrar", "customer": "Ann’s mother"}
@@ -94,7 +94,9 @@ class Wedding(Story):
             return Label("buying a hat")
         if awaited := _awaited(world):
             return Label(f"needs “I do” from {awaited[0] if len(awaited) == 1 else 'both'}", "wait")
-        return Label("has decided" if state else "nothing to do")
+        return Label(
+            {tpc.COMMITTED: "signed the register", tpc.ABORTED: "has cancelled it"}.get(state, "nothing to do")
+        )
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
         """Return a picture of the register, or of what a partner believes."""
@@ -262,7 +264,7 @@ class _ColdFeet(Wedding):
     offstage = ("customer",)
     without_plug = (REGISTRAR, *COUPLE)
     prelude = ("deliver customer", "deliver coordinator>p1 Prepare", "deliver p1>coordinator Vote")
-    opening = "The registrar has Ann’s “I do”. As soon as she has Bob’s too, she’ll marry them and write to tell them."
+    opening = "The registrar has Ann’s “I do”. Once she has Bob’s, she’ll marry them in her register and post the news."
     experiments = (
         Experiment(
             "News to me",

@@ -89,17 +89,17 @@ def married_unawares(office: Office) -> Iterator[Piece]:
         yield Sign("Single at last!", 172 * side, -112, "speech", 15)
 
 
-def two_husbands() -> Iterator[Piece]:
-    """Yield Ann in a tug of war between Dan and Bob."""
-    yield Person("Registrar", -196, 0, "shrug", "shocked", scale=0.9)
-    yield from _cake(200)
-    yield Prop(_HAT, 184, -84, 24, key="first topper")
-    yield Prop(_HAT, 216, -84, 24, key="second topper")
-    yield from _dressed_up("Ann", 0, "shrug", "sheepish")
-    for name, side in (("Dan", -1), ("Bob", 1)):
-        yield Person(name, 74 * side, 0, "point", "suspicious", is_flipped=side > 0, motion="shake")
-        yield Prop(_HAT, 74 * side, -96, 46, key=f"{name}’s hat")
-        yield Sign("My wife!", 140 * side, -112, "speech")
+def two_husbands(*, bob_knows: bool) -> Iterator[Piece]:
+    """Yield Ann on Dan's arm, the register that marries her to Bob, and Bob at his letterbox."""
+    yield from _registrar(Office("signed", {}, is_down=False), "shocked")
+    yield Sign("Bob’s wife!", 0, -132, "speech", motion="shake")
+    yield from _dressed_up("Ann", -130, "stand", "sheepish")
+    yield Person("Dan", -192, 0, "cheer", "happy")
+    yield Prop(_HAT, -192, -96, 46, key="Dan’s hat")
+    yield Sign("My wife!", -182, -138, "speech")
+    yield from _letterbox(204)
+    yield from _dressed_up("Bob", 140, "stand", "happy", is_facing_out=True)
+    yield Sign("Who’s Dan?" if bob_knows else "Any news?", 156, -138, "speech")
 
 
 def _registrar(office: Office, mood: Mood | None = None) -> Iterator[Piece]:
@@ -121,7 +121,8 @@ def _registrar(office: Office, mood: Mood | None = None) -> Iterator[Piece]:
     else:
         yield Shape("M-47-31h38M-47-19h38M9-31h38M9-19h38", "stone", width=2)
     for name, has_answered in office.answers.items():
-        yield Prop(_LETTER, 50 * _SIDES[name], -52, 38, is_faint=not has_answered, key=f"{name}’s answer")
+        if has_answered:
+            yield Prop(_LETTER, 50 * _SIDES[name], -52, 38, key=f"{name}’s answer")
 
 
 def _partner(name: str, doing: Doing) -> Iterator[Piece]:
