@@ -37,7 +37,7 @@ def test_two_tellers_on_standby_do_the_job_without_go():
 
 def test_asking_for_lunch_stops_a_delayed_yes_but_not_a_duplicate():
     note, won = play(PERMISSION, "timer p1", CATS_REQUEST)
-    assert "nothing to cross out" in note
+    assert "can’t cross out" in note
     assert not won
     leaves = (CATS_YES, "timer p1", CATS_REQUEST, "deliver coordinator>p1 GoAhead")
     _, won = play(PERMISSION, *leaves, CATS_YES, DANS_YES)

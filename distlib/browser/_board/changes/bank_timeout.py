@@ -109,7 +109,7 @@ def _has_warned(world: World) -> bool:
 class _ThreePhases(GoldRun):
     """Shows what each teller will do on a timeout, which depends on whether that teller is on standby."""
 
-    goal = "Make one teller do the job alone."
+    goal = "Split the tellers up without any “Go”."
     buttons: ClassVar = dict.fromkeys(TELLERS, TIME_OUT)
     gags: ClassVar = {**GoldRun.gags, _HORSE: "rich horse"}
 
@@ -169,7 +169,7 @@ class _ThreePhases(GoldRun):
 class _Withdrawal(Request):
     """Shows whether head office has crossed out Cat's yes."""
 
-    goal = "Send Dan off without the gold."
+    goal = "Make head office let Cat leave, yet say “Go”."
     gags: ClassVar = {_GHOST: "ghost"}
 
     def yes(self, name: str, world: World) -> Yes:
@@ -235,10 +235,11 @@ _A_BANK_TIMES_OUT = (
     Change(
         title="Warn the tellers first",
         rule="Tellers who run out of time start work if they’ve heard “Stand by”, and otherwise go to lunch.",
-        so_far="Both tellers have said yes. Head office now sends “Stand by” before it says “Go”.",
+        so_far="Head office now sends “Stand by” before “Go”. You need one teller at work and one at lunch.",
         why=(
-            "Only one teller got “Stand by” in time, so one started work and the other went to lunch. The "
-            "extra message didn’t help, because a teller who acts on a timeout is still guessing."
+            "Only one teller got “Stand by” in time, so one started work and the other went to lunch. Adding “Stand "
+            "by” is called three-phase commit. It fails when messages are late, because a teller who acts on a timeout "
+            "is still guessing."
         ),
         hint="You decide who hears “Stand by” in time. Must it be both tellers?",
         boast="Fixed it in the lift. Before “Go”, I check that nobody has left for lunch.",
@@ -253,8 +254,8 @@ _A_BANK_TIMES_OUT = (
     ),
     Change(
         title="Ask before you leave",
-        rule="Cat can’t leave until head office has received her yes and crossed it out.",
-        so_far="“Stand by” is gone, and nobody acts on a guess any more. Both have said yes, and Cat is hungry.",
+        rule="If Cat asks for lunch, head office crosses out her yes and lets her leave. Two yeses still mean “Go”.",
+        so_far="“Stand by” and the timeouts are gone. Both tellers have sent a yes, and Cat is hungry.",
         why=(
             "Head office crossed out Cat’s yes and let her leave, but it kept the job open. Your duplicate of her yes "
             "looked like a new one, so head office said “Go”."

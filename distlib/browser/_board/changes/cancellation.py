@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any, ClassVar
 
 from distlib.browser._board.display import Label
 from distlib.browser._board.displays.banks import TRANSFER, tpc
 from distlib.browser._board.displays.payments import OFFICE, TELLERS, GoldRun
-from distlib.browser._board.tableaux.gold_run import Doing
+from distlib.browser._board.tableaux.gold_run import Doing, Town
 from distlib.node import Message, World
 
 
@@ -59,6 +59,9 @@ class Request(GoldRun):
         if (name, OFFICE, MayICancel(TRANSFER)) not in world.in_flight:
             return doing
         return "asking" if doing == "promised" else "starving" if doing == "idle" else doing
+
+    def town(self, world: World) -> Town:
+        return replace(super().town(world), has_hourglasses=False)
 
     def message(self, message: Any) -> Label:
         labels = {MayICancel: Label("Lunch, please?", symbol="sushi"), GoAhead: Label("Enjoy lunch", symbol="sushi")}

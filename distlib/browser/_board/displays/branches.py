@@ -371,7 +371,7 @@ class _Savings(_Markers):
         "Bob’s “I’ve counted” note is called a marker, and his mail arrives in order. If the $20 comes before the "
         "marker, he paid before counting, so Cat adds it. If it comes after, he has already counted it."
     )
-    triumph = "They get the puppy"
+    triumph = "All $300 is there"
     boast = "It’s three piggy banks. How hard can counting be?"
     last_word = "Exactly $300. Before you buy anything, I have a few savings to suggest."
     normal_moves = (

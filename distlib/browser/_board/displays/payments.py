@@ -318,14 +318,15 @@ class _HungryTellers(GoldRun):
     plays_on = True
     story = (
         "A desert bank is moving its gold. If both tellers say yes, head office says “Go”: Cat puts the gold outside, "
-        "and Dan rides off with it. Each teller starts an hourglass after saying yes, and goes to lunch if it runs out."
+        "and Dan rides off with it. After saying yes, a teller starts work on hearing “Go”, but leaves for lunch if "
+        "time runs out first."
     )
-    goal = "Make one teller do the job alone."
+    goal = "Send one teller to work and one to lunch."
     normal = "Both tellers say yes, head office says “Go”, and Dan rides off with the gold."
     boast = "No news means that the job is off. My tellers never miss lunch."
     last_word = "So a yes is still a promise, even at lunchtime. Can we wrap this up?"
     prelude = (REQUEST, "deliver coordinator>p2 Prepare")
-    opening = "It’s nearly lunchtime. Head office needs both tellers to move the gold, and Dan has said yes."
+    opening = "Cat’s job is to put the gold out, and Dan’s is to ride off with it. “Go” takes a yes from each."
     experiments = (
         Experiment(
             "Cold feet",

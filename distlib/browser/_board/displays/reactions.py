@@ -146,7 +146,7 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
     "A bike and a refund": [("Mia", "Sold out? What a shame. I’ll ride over and complain.")],
     "Ann settles for a guppy": [("Cat", "I threw it a stick. It just looked at me.")],
     "Ann orders a pony": [("Bob", "We’re $20 in debt, and it’s eating the sofa.")],
-    "They get the puppy": [("Ann", "All $300! We’re calling him Marker.")],
+    "All $300 is there": [("Ann", "The pet shop opens tomorrow. Nobody touch anything.")],
     "The guppy ate my homework": [("Ann", "My teacher didn’t even believe the one about the dog.")],
     "The laundered pony": [("Cat", "I only changed the envelope, officer.")],
     "Ann hands in the rude draft": [("Ann", "Perhaps he’ll stop before the bit about his beard.")],
