@@ -170,7 +170,7 @@ class _HealthCheck(Horse):
         if reason := super().dead_end(world):
             return reason
         if self.robot(RUSTY, world).end == "tail":
-            return "Rusty has saved “I’m the tail”, so no crash can make it grab a head."
+            return "Rusty has saved “I’m the tail”, so no crash can make it dress as the head."
         if (RUSTY, MAYOR, _Health(TRANSFER, has_crashed=False)) not in world.in_flight:
             return "Rusty crashed before it said “All fine”, so it will fail the health check."
         return "" if has_sent_yes(RUSTY, world) else CRASH_IS_SPENT
@@ -206,7 +206,7 @@ class _HealthCheck(Horse):
 class Pizza(Horse):
     """Shows the pizza delivery that Rusty can take on."""
 
-    goal = "Make the horse deliver a pizza."
+    goal = "Make Rusty deliver a pizza in costume."
 
     def timer(self, name: str, timer: Hashable) -> str:
         return "Take a pizza order" if timer == JOB else super().timer(name, timer)
@@ -230,10 +230,7 @@ class Pizza(Horse):
         if name != RUSTY:
             return robot
         lock = self.disk(name, world.saved[name])
-        is_first_job = lock != "FREE" and not robot.end
-        return replace(
-            robot, lock=lock, pizza="new" if has_job(world) else "the mayor’s" if is_first_job else "delivered"
-        )
+        return replace(robot, lock=lock, pizza="new" if has_job(world) else "delivered")
 
     def tableau(self, world: World) -> Iterable[Piece]:
         if one_job_at_a_time(world):
@@ -303,7 +300,7 @@ class _BusySign(Pizza):
             case tpc.Prepare() if not after:
                 return "Rusty is BUSY, so it says no."
             case tpc.Prepare() if not before:
-                return "Rusty saves BUSY first, and only then says yes."
+                return "The parade is a job too, so Rusty saves BUSY, and only then says yes."
             case tpc.Decision() if self.harm(step.after):
                 return "“Go!” is an order, so Rusty climbs into the costume, pizza and all."
         return super().explain(step)
@@ -319,10 +316,10 @@ class _BusySign(Pizza):
 _VOTE_THEN_SAVE = (
     Change(
         title="Add a health check",
-        rule="Each robot must now report “All fine” as well as say yes. One that forgets its part grabs a head.",
+        rule="A robot that has forgotten which end it plays will dress as the head when it hears “Go!”",
         so_far=(
-            "Robots still say yes before saving, so the mayor follows up with “Any crashes?” "
-            "Sparky, the head, has given both answers."
+            "Robots still say yes before saving, so the mayor now also asks “Any crashes?” "
+            "Sparky is the head. Rusty must answer “Yes” and “All fine”."
         ),
         why=(
             "The health check arrived first, so Rusty said “All fine”, and then said yes, crashed and forgot. "
@@ -342,10 +339,10 @@ _VOTE_THEN_SAVE = (
     ),
     Change(
         title="Add a BUSY sign",
-        rule="Rusty now delivers pizza too. Taking a job makes it BUSY, and “Job done” makes it FREE.",
+        rule="Rusty takes one job at a time: a pizza order or the parade. It’s then BUSY until it hears “Job done”.",
         so_far=(
-            "Saving first has replaced the health check. "
-            "Rusty is BUSY with the mayor’s pizza, and won’t take a second job."
+            "Between parades, Rusty delivers pizza. It has just brought the mayor’s lunch, "
+            "and stays BUSY until the mayor’s “Job done” arrives."
         ),
         why=(
             "Your duplicate “Job done” was about the mayor’s pizza, but it marked Rusty FREE during another job. "

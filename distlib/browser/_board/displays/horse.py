@@ -115,7 +115,6 @@ class Horse(Story):
             end=part(record.amount) if record else "",
             is_counted=decision == tpc.COMMITTED or name not in awaited,
             is_down=world.nodes[name] is None,
-            can_crash=name not in self.without_plug,
         )
 
     def tableau(self, world: World) -> Iterable[Piece]:
@@ -223,7 +222,7 @@ def _explain_robot(step: Happening, before: str, after: str) -> str:
         return f"{robot} is getting nervous, and checks with the other end."
     if (before, after) == ("", tpc.COMMITTED):
         luck = "Lucky guess! It can’t pull out now." if step.name == SPARKY else "Oh dear."
-        return f"{robot} has forgotten its part, but obeys “Go!” and grabs a head. {luck}"
+        return f"{robot} has forgotten its part, but obeys “Go!” and dresses as the head. {luck}"
     match step.subject:
         case tpc.Prepare() if after == tpc.ABORTED:
             return f"{robot} has gone fishing, and says no."
@@ -260,11 +259,10 @@ class _VoteThenSave(Horse):
     title = "Vote, then save"
     plays_on = True
     story = (
-        "Two robots share a horse costume. Once both have said yes, the mayor starts the parade with “Go!” "
-        "Each robot says yes first, and then saves its promise. "
-        "Asked “Still on?”, a robot with no saved promise assumes it never agreed, and pulls out."
+        "Two robots share a horse costume. Once both have said yes, the mayor shouts “Go!” to start the parade. "
+        "A robot says yes first, and then saves it; if it’s asked “Still on?” with nothing saved, it pulls out."
     )
-    goal = "Start the parade after half the horse pulls out."
+    goal = "Make Rusty march without Sparky."
     on_loss = "A lost message only makes a robot late. Sparky has to pull out for good."
     normal = "Both robots say yes, the mayor shouts “Go!”, and the village gets a whole horse."
     boast = "Two robots, one horse costume. Even a crash won’t stop this parade."

@@ -1,9 +1,9 @@
-"""The village parade: two robots, their memories and disks, a mayor and the two halves of a horse costume."""
+"""The village parade: two robots, a mayor and the two halves of a horse costume."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Literal, TypeAlias
 
 from distlib.browser._board.tableaux.pieces import (
@@ -35,10 +35,9 @@ class Robot:
     is_counted: bool
     """Whether the mayor has the robot's yes."""
     is_down: bool = False
-    can_crash: bool = False
     lock: str = ""
     """The words on the robot's BUSY sign, if it has one."""
-    pizza: Literal["", "the mayor’s", "delivered", "new"] = ""
+    pizza: Literal["", "delivered", "new"] = ""
 
     @property
     def side(self) -> int:
@@ -46,16 +45,12 @@ class Robot:
         return -1 if self.name == "Rusty" else 1
 
 
-_HEAD = picture("horse-face")
-_CUP, _QUESTION, _YES = picture("hot-beverage"), picture("red-question-mark"), picture("check-mark-button")
+_HORSE, _CUP, _YES = picture("horse"), picture("hot-beverage"), picture("check-mark-button")
 _GOAT, _PLUG, _BOOT, _CARROT = picture("goat"), picture("electric-plug"), picture("hiking-boot"), picture("carrot")
-_PIZZA, _SCOOTER, _DRUM = picture("pizza"), picture("motor-scooter"), picture("drum")
+_PIZZA, _SCOOTER = picture("pizza"), picture("motor-scooter")
 _CONFETTI, _ROSETTE = picture("confetti-ball"), picture("rosette")
-_LOCKED, _UNLOCKED = picture("locked"), picture("unlocked")
 _FLAGS: tuple[Colour, ...] = ("red", "gold", "blue")
-_CLOUD = "".join(
-    disc(*puff) for puff in ((-20, -24, 19), (20, -24, 19), (-11, -42, 19), (13, -42, 19), (0, -19, 19), (-40, 0, 4))
-)
+_ROBOT_X, _ROBOT_SCALE = 168, 1.25
 _HALVES = {
     "head": (
         "M-41-62H22Q34-84 38-120l-3-24l15 14l9-15l5 20L101-101q9 17-6 25q-14 3-30-12Q62-18 28-18H-41z",
@@ -77,24 +72,26 @@ def preparations(rusty: Robot, sparky: Robot, decision: str, *, is_declared_fine
         if robot.doing == "fishing":
             yield from _angler(robot)
             continue
-        yield from _disk(robot)
+        x = _ROBOT_X * robot.side
         if robot.doing == "dressed":
-            yield from _in_costume(robot, 94 * robot.side, "calm")
+            x = 132 * robot.side
+            yield from _in_costume(robot, x, "calm")
         else:
-            yield from _memory(robot)
-            yield from _out_of_costume(robot)
+            yield _out_of_costume(robot, x)
         if robot.is_down:
-            yield Prop(_GOAT, 76 * robot.side, 12, 62, is_flipped=robot.side > 0, motion="bounce")
-            yield Prop(_PLUG, 106 * robot.side, 2, 28)
+            yield Prop(_GOAT, 104 * robot.side, 12, 62, is_flipped=robot.side > 0, motion="bounce")
+            yield Prop(_PLUG, 134 * robot.side, 2, 28)
         elif remark := _remark(robot, partner):
-            yield Sign(remark, (80 if robot.doing == "dressed" else 104) * robot.side, -122, "speech", 15)
+            yield Sign(remark, x, -140, "speech", key=f"{robot.name} says")
+        if robot.lock:
+            look: Look = "good" if robot.lock == "FREE" else "bad"
+            yield Sign(robot.lock, x, -14, look, 15 if " " in robot.lock else 20, key="lock", motion="shake")
     if is_declared_fine and rusty.doing not in ("dressed", "fishing"):
-        yield Sign("All fine", -134, -18, "good", 14, turn=-8, motion="bounce")
+        yield Sign("All fine", -_ROBOT_X, -14, "good", turn=-8, motion="bounce")
     if rusty.pizza == "new":
-        yield Prop(_PIZZA, -84, -30, 46, key="new pizza", motion="bounce")
+        yield Prop(_PIZZA, -112, -46, 46, key="new pizza", motion="bounce")
     if rusty.pizza:
-        x, y = (-86, -30) if rusty.pizza == "the mayor’s" else (34, -62)
-        yield Prop(_PIZZA, x, y, 40)
+        yield Prop(_PIZZA, 48, -56, 40)
 
 
 def whole_horse(rusty: Robot, sparky: Robot) -> Iterator[Piece]:
@@ -117,7 +114,7 @@ def half_a_horse(dressed: Robot, gone: Robot) -> Iterator[Piece]:
     missing = "head" if dressed.end == "tail" else "tail"
     x = 40 * dressed.side - 28
     yield Shape(_HALVES[missing][0], "ink", 40 * gone.side - 28, width=2.5, is_dashed=True)
-    yield Person("Mayor", 196 * dressed.side, 4, "shrug", "shocked", is_flipped=dressed.side > 0, motion="shake")
+    yield Person("Mayor", 188 * dressed.side, 4, "shrug", "shocked", is_flipped=dressed.side > 0, motion="shake")
     yield from _in_costume(dressed, x, "happy")
     yield Sign("Clip, clip, clip…", x - 30, -122, "speech")
     yield from _angler(gone)
@@ -138,8 +135,7 @@ def no_horse(rusty: Robot, sparky: Robot) -> Iterator[Piece]:
 def two_heads(rusty: Robot, sparky: Robot) -> Iterator[Piece]:
     """Yield a horse that pulls in both directions."""
     yield from _bunting()
-    yield Person("Mayor", 205, 4, "shrug", "shocked", scale=0.9, is_flipped=True)
-    yield Prop(_DRUM, -200, 4, 64)
+    yield Person("Mayor", 194, 4, "shrug", "shocked", scale=0.9, is_flipped=True)
     for robot in (rusty, sparky):
         yield from _in_costume(robot, 40 * robot.side, "suspicious")
         yield Sign("This way!", 150 * robot.side, -122, "speech", motion="shake")
@@ -167,77 +163,33 @@ def _bunting() -> Iterator[Piece]:
 
 
 def _mayor(decision: str, *robots: Robot) -> Iterator[Piece]:
-    """Yield the mayor on a podium that has a window for each robot's yes."""
+    """Yield the mayor behind a poster of the horse, which has a box at each end for that robot's yes."""
     looks: dict[str, tuple[Pose, Mood]] = {"go": ("cheer", "happy"), "off": ("shrug", "sheepish")}
-    yield Person("Mayor", 0, -46, *looks.get(decision, ("stand", "worried")), scale=0.8)
-    yield Shape(box(0, 2, 100, 50), "purple")
-    for robot, end in zip(robots, ("tail", "head"), strict=True):
-        x = 24 * robot.side
-        yield Shape(box(x, -3, 42, 40), "white")
-        yield from _emblem(end, x, -4, f"{end}’s vote", is_faint=not robot.is_counted)
+    yield Person("Mayor", 0, -30, *looks.get(decision, ("stand", "worried")))
+    yield Shape(box(0, 8, 140, 68), "purple")
+    yield Shape(box(0, 3, 130, 58), "white")
+    yield Prop(_HORSE, 0, 2, 58, is_flipped=True)
+    for robot in robots:
+        x = 46 * robot.side
         if robot.is_counted:
-            yield Prop(_YES, 44 * robot.side, -40, 22, motion="bounce", key=f"{robot.name}’s yes")
+            yield Prop(_YES, x, -11, 30, motion="bounce", key=f"{robot.name}’s yes")
+        else:
+            yield Shape(box(x, -14, 24, 24), "slate", width=2)
     if decision:
-        yield Sign("Go!" if decision == "go" else "It’s off", 0, -136, "speech")
+        yield Sign("Go!" if decision == "go" else "It’s off", 0, -142, "speech")
 
 
-def _emblem(end: str, x: float, y: float, key: str, *, is_faint: bool = False) -> Iterator[Piece]:
-    """Yield a small picture of one end of the horse."""
-    if end == "head":
-        yield Prop(_HEAD, x, y, 40, is_flipped=True, is_faint=is_faint, key=key)
-    else:
-        yield Shape("M18-34H2q-11 0-11 12l2 9v11h7v-13h5v13h7v-14h6z", "wood", x, y, is_faint=is_faint, key=key)
-        yield Shape("M-6-30q-11-8-11 6q0 7-2 11", "black", x, y, width=6, is_faint=is_faint, key=f"{key}’s hair")
-
-
-def _disk(robot: Robot) -> Iterator[Piece]:
-    """Yield a floppy disk whose label shows the saved promise or else the lock, and the BUSY sign above it."""
-    x = 204 * robot.side
-    yield Shape("M-33 0v-68h56l10 10V0z", "blue", x)
-    yield Shape(box(-2, -52, 32, 16, 1), "stone", x)
-    yield Shape(box(0, -3, 54, 45, 2), "white", x)
-    if robot.end:
-        yield from _emblem(robot.end, x, -6, f"{robot.name}’s record")
-    elif robot.lock:
-        yield Prop(_UNLOCKED if robot.lock == "FREE" else _LOCKED, x, -6, 38, key="padlock", motion="shake")
-    if robot.lock:
-        is_long = " " in robot.lock
-        yield Shape("M0-68v-60", "wood", x, width=6)
-        look: Look = "good" if robot.lock == "FREE" else "bad"
-        yield Sign(robot.lock, x + 24 * is_long, -122, look, 15 if is_long else 22, key="lock", motion="shake")
-    if robot.can_crash:
-        yield Sign("disk", x, -50, size=14)
-
-
-def _memory(robot: Robot) -> Iterator[Piece]:
-    """Yield a thought bubble that shows the promise in a robot's memory. A crash wipes it."""
-    if robot.lock or robot.doing == "idle":
-        return
-    x, y = 202 * robot.side, -90
-    yield Shape(_CLOUD, "white", x, y, is_flipped=robot.side < 0, is_faint=robot.is_down, key=f"{robot.name}’s memory")
+def _out_of_costume(robot: Robot, x: float) -> Person:
+    person = Person(robot.name, x, 6, scale=_ROBOT_SCALE, is_flipped=robot.side > 0)
     if robot.is_down:
-        yield from _emblem("tail" if robot.side < 0 else "head", x, y - 8, f"{robot.name}’s thought", is_faint=True)
-        yield Shape("M-20-48l40 40M20-48l-40 40", "red", x, y, width=5, motion="shake")
-    elif robot.end:
-        yield from _emblem(robot.end, x, y - 8, f"{robot.name}’s thought")
-    else:
-        yield Prop(_QUESTION, x, y - 10, 36, motion="sway")
-    if robot.can_crash:
-        yield Sign("memory", x, y - 54, size=14)
-
-
-def _out_of_costume(robot: Robot) -> Iterator[Piece]:
-    x, is_right = 128 * robot.side, robot.side > 0
-    if robot.is_down:
-        yield Person(robot.name, x, 0, "sit", "silly", is_flipped=is_right, turn=10 * robot.side, is_faint=True)
-    elif robot.pizza in ("the mayor’s", "new"):
-        yield Person(robot.name, x, 0, "carry", "worried" if robot.end else "happy")
-    elif robot.doing == "promised":
-        yield Person(robot.name, x, 0, "wave", "happy", is_flipped=is_right)
-    elif robot.doing == "forgetful":
-        yield Person(robot.name, x, 0, "shrug", "silly", is_flipped=is_right)
-    else:
-        yield Person(robot.name, x, 0, "carry", "calm", _CUP, is_flipped=is_right)
+        return replace(person, pose="sit", mood="silly", turn=10 * robot.side)
+    if robot.pizza == "new":
+        return replace(person, pose="carry", mood="worried" if robot.end else "happy")
+    if robot.doing == "promised":
+        return replace(person, pose="wave", mood="happy")
+    if robot.doing == "forgetful":
+        return replace(person, pose="shrug", mood="silly")
+    return person if robot.lock else replace(person, pose="carry", holding=_CUP)
 
 
 def _remark(robot: Robot, partner: Robot) -> str:
@@ -245,7 +197,9 @@ def _remark(robot: Robot, partner: Robot) -> str:
         return "What horse?"
     if robot.doing == "dressed":
         return "I’ll wait."
-    return "I’m coming!" if (robot.doing, partner.doing) == ("promised", "dressed") else ""
+    if robot.doing == "promised":
+        return "I’m coming!" if partner.doing == "dressed" else f"I’m the {robot.end}!"
+    return ""
 
 
 def _in_costume(robot: Robot, x: float, mood: Mood, y: float = 0) -> Iterator[Piece]:
