@@ -12,7 +12,7 @@ from tests.browser.moves import last_frame, note_and_win
 SHOP = "a shop and its warehouse"
 REFUNDING, SWAPPING = CHANGES[SHOP]
 ORDER = ("timer shop swap", "timer shop swap", "timer shop pay")
-BIKE, COFFEE, SHIP = (f"deliver shop>warehouse {each}" for each in ("Pack(item bike)", "Pack(item coffee)", "Ship"))
+BIKE, COFFEE, SHIP = (f"deliver shop>warehouse {each}" for each in ("Swap(item bike", "Swap(item coffee", "Ship"))
 
 
 def mias_picture_after(*keys):

@@ -29,6 +29,13 @@ class Pack(Message):
 
 
 @dataclass(frozen=True)
+class Swap(Pack):
+    """A `Pack` with its place in the sending order, which the player sees and the warehouse ignores."""
+
+    number: int
+
+
+@dataclass(frozen=True)
 class Ship(Message):
     """The shop's request that the warehouse ship the parcel once it has heard of this many `swaps`."""
 
@@ -55,7 +62,7 @@ class _SwappingShop(Node[Any, None]):
             return replace(self, paid=PRICES[self.item]), (*timers, request)
         node = replace(self, item=OTHER[self.item], swaps=self.swaps + 1)
         again = (SetTimer("swap", reminder.PAUSE_SECONDS),) if node.swaps < _MOST_SWAPS else ()
-        return node, (*again, Send("warehouse", Pack(node.item)))
+        return node, (*again, Send("warehouse", Swap(node.item, node.swaps)))
 
 
 @dataclass(frozen=True)
@@ -69,7 +76,7 @@ class _PackingWarehouse(Node[Any, None]):
     def on_start(self, saved: None) -> Step[Self]:
         return self, ()
 
-    def on_pack(self, shop: str, item: str) -> Step[Self]:
+    def on_swap(self, shop: str, item: str, number: int) -> Step[Self]:
         return replace(self, item=item, swaps=self.swaps + 1), ()
 
     def on_ship(self, shop: str, swaps: int) -> Step[Self]:
@@ -112,7 +119,7 @@ class _Swapping(Story):
 
     goal = "Get Mia a bike for the price of a coffee."
     scenery = BikeShop.scenery
-    top = ("customer", "shop")
+    top = BikeShop.top
     names: ClassVar = BikeShop.names
     acted_out = BikeShop.acted_out
     timers: ClassVar = {"swap": "Let Mia swap", "pay": "Charge Mia", "retry": "Time out and retry"}
@@ -163,7 +170,8 @@ class _Swapping(Story):
     def message(self, message: Any) -> Label:
         if isinstance(message, Ship):
             return Label("Ship #1", "good", f"after {_swaps(message.swaps)}", "parcel")
-        return Label(f"Pack a {message.item}", symbol="bike" if message.item == "bike" else "cup")
+        symbol = "bike" if message.item == "bike" else "cup"
+        return Label(f"Pack a {message.item}", detail=f"swap {message.number}", symbol=symbol)
 
     def pauses(self, step: Happening) -> bool:
         return False
@@ -243,7 +251,10 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             title="Swaps, not refunds",
             boast="No more refunds! If Mia has doubts, she can swap before she pays.",
             last_word="We got her whole order. Just not in that order.",
-            rule="The shop sends a message for each swap. The warehouse won’t ship until every message has arrived.",
+            rule=(
+                "The shop sends a message for each swap. "
+                "The warehouse repacks as each arrives, and ships once it has them all."
+            ),
             so_far="Mia has a coffee in her basket. Until she pays, she can swap it for a bike and back.",
             hint="Mia must pay for a coffee, but she can swap more than once. Which swap does the warehouse obey?",
             why=(

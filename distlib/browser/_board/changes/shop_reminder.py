@@ -121,7 +121,7 @@ class Refunding(Story):
 
     goal = "Get Mia the bike and her money back."
     scenery = BikeShop.scenery
-    top = ("customer", "shop")
+    top = BikeShop.top
     without_plug = ("customer", "warehouse")
     names: ClassVar = BikeShop.names
     acted_out = BikeShop.acted_out

@@ -178,6 +178,7 @@ class BikeShop(Story):
     scenery = "road"
     without_plug = ("customer",)
     names: ClassVar = {"customer": "Mia", "shop": "Shop", "warehouse": "Warehouse"}
+    top = ("shop",)  # the shop stands between Mia and the warehouse
     acted_out = tuple(names)
 
     def with_ghost_fields(self, nodes: Mapping[str, Any]) -> Mapping[str, Any]:
