@@ -232,11 +232,14 @@ def _draft(election: str, check: str) -> Draft:
         script=(
             *script,
             _replay("b", "c", check, "Cat signed this vote with last week’s date, so Bob bins it."),
-            Move("deliver c>b", "Cat tells Bob what she told Ann, so the pizza never gets a third vote."),
+            Move(
+                "deliver c>b", "Cat tells Bob what she told Ann, so he is stuck at 2–2 and can’t spend the coin again."
+            ),
         ),
         why=(
-            "Any two groups of three share at least two voters, and only one can be Mal. An honest voter won’t vote "
-            "both ways, so only one item can win. Such a group is a Byzantine quorum. The date keeps old votes out."
+            "Mal’s lie leaves Bob at 2–2, so Bob buys nothing: it takes three votes. Any two groups of three share an "
+            "honest voter, so only one item can win. Such a group is a Byzantine quorum. "
+            "Signed dates keep old votes out."
         ),
         last_word="Mal voted twice and still came up short. I’ll sign this design.",
         **protocol,

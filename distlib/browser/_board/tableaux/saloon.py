@@ -22,13 +22,12 @@ class Count(NamedTuple):
 
 _ITEMS = {"bike": picture("bicycle"), "pizza": picture("pizza"), "pony": picture("horse"), "jet": picture("airplane")}
 _COIN, _COBWEB, _STOP = picture("coin"), picture("spider-web"), picture("stop-sign")
-_SPARKLES = picture("sparkles")
 _SIDES = {"Ann": -1, "Bob": 1}
 _SHELVES = {"bike": -60, "pizza": -6}
 _BOARD_X = 114
 _HALF_COIN = "M0 0a24 24 0 0 1 0-48l-6 10l9 9l-9 10l8 9z"
 _BARS = "".join(f"M{x} 6v-116" for x in (-48, -22, 22, 48)) + "M-52-110h104M-52 6h104M-48-34h96"
-_RECEIPT = "M-94-46q14 4 14 24t22 24h190"
+_RECEIPT = "M-66-160H66V-18" + "l-6 7l-6-7" * 11 + "z"
 _PLACES = {"Ann": -188, "Mal": -62, "Bob": 188}
 """Where each voter stands while Cat is counting."""
 _CAT_X = 68
@@ -56,7 +55,7 @@ def two_counts(counts: Sequence[Count], outcome: Outcome, *, has_cat: bool) -> I
     if outcome == "veto":
         yield Prop(_COBWEB, 0, 8, 66)
     if outcome == "foiled":
-        yield Prop(_SPARKLES, -196, -116, 44, motion="bounce")
+        yield Sign("2–2. I need 3!", 180, -120, "speech", 15, key="Bob says")
 
 
 def _board(count: Count) -> Iterator[Piece]:
@@ -90,7 +89,7 @@ def _voter(count: Count, outcome: Outcome) -> Iterator[Piece]:
     elif count.bought == count.wish:
         yield Person(name, x, 6, "cheer", "happy", is_flipped=is_right, motion="bounce")
     elif count.bought or outcome:
-        yield Person(name, x, 6, "shrug", "sheepish", is_flipped=is_right)
+        yield Person(name, x, 6, "stand", "sheepish", is_flipped=is_right)
     else:
         is_tied = all(count.backers.values())
         yield Person(name, x, 6, "stand", "worried" if is_tied else "calm", is_flipped=is_right)
@@ -113,9 +112,9 @@ def _getaway() -> Iterator[Piece]:
     for side in _SIDES.values():
         yield Shape(_HALF_COIN, "wood", 124 * side, -117, width=4, is_flipped=side > 0)
         yield Shape(_HALF_COIN, "gold", 124 * side, -117, is_flipped=side > 0)
-    yield Prop(_ITEMS["bike"], 0, 12, 112, key="bike", is_flipped=True, motion="bounce")
-    yield Person("Mal", -12, -30, "sit", "silly", scale=1.1, motion="bounce")
-    yield Prop(_ITEMS["pizza"], 42, -66, 52, key="pizza", turn=15, motion="bounce")
+    yield Prop(_ITEMS["bike"], 0, 10, 98, key="bike", is_flipped=True, motion="bounce")
+    yield Person("Mal", -8, -26, "sit", "silly", motion="bounce")
+    yield Prop(_ITEMS["pizza"], -6, -120, 54, key="pizza", motion="bounce")
 
 
 def courtroom(votes: Mapping[str, Sequence[str]], quorum: int, bought: str) -> Iterator[Piece]:
@@ -161,16 +160,15 @@ def _mood_in_court(name: str, votes: Mapping[str, Sequence[str]], bought: str) -
 
 def poll(item: str, votes: Mapping[str, bool], asked: Sequence[str], *, has_passed: bool) -> Iterator[Piece]:
     """Yield Bob's easel, with the item under discussion and the latest signed vote from Ann and from Cat."""
-    has_jet, has_lunch = has_passed and item == "jet", has_passed or item == "jet"
-    for name, side in (("Ann", -1), ("Cat", 1)):
-        mood: Mood = "shocked" if has_jet else "silly" if name in asked else "happy"
-        lunch = _ITEMS["pizza"] if has_lunch else None
-        yield Person(name, 205 * side, 6, "carry" if lunch else "stand", mood, lunch, is_flipped=side > 0)
-        if name in asked and not has_jet:
-            yield Sign("A jet? Ha!", 190 * side, -114, "speech", key=f"{name} says")
-    if has_jet:
+    if has_passed and item == "jet":
         yield from _take_off()
         return
+    lunch = _ITEMS["pizza"] if has_passed or item == "jet" else None
+    for name, side in (("Ann", -1), ("Cat", 1)):
+        mood: Mood = "silly" if name in asked else "happy"
+        yield Person(name, 205 * side, 6, "carry" if lunch else "stand", mood, lunch, is_flipped=side > 0)
+        if name in asked:
+            yield Sign("A jet? Ha!", 190 * side, -114, "speech", key=f"{name} says")
     yield Person("Bob", -115, 6, "point", "happy" if has_passed else "calm")
     yield Person("Mal", 118, 6, "cheer" if item == "jet" and any(votes.values()) else "stand", "smug", is_flipped=True)
     yield Shape("M-46 6l10-40M46 6l-10-40" + box(0, -24, 140, 138), "wood", width=7)
@@ -192,9 +190,11 @@ def _signed_vote(name: str, x: float, *, is_yes: bool | None) -> Iterator[Piece]
 
 
 def _take_off() -> Iterator[Piece]:
-    yield Person("Bob", -125, 6, "carry", "shocked", motion="shake")
-    yield Shape(_RECEIPT, "white", width=17)
-    yield Shape(_RECEIPT, "slate", width=2, is_dashed=True)
-    yield Prop(_ITEMS["jet"], 14, 4, 175, key="jet", turn=25, motion="bounce")
-    yield Person("Mal", 84, -72, "sit", "silly", scale=0.95, motion="bounce")
-    yield Sign("$9,000,012?!", -135, -116, "bad", 22, turn=-5, motion="shake")
+    """Yield Bob holding the bill for lunch, while Mal leaves on its second item."""
+    yield Shape(_RECEIPT, "white", -76)
+    yield Shape(_RECEIPT + "M-54-88H54", "slate", -76, width=2)
+    yield Sign("Pizza: $12", -76, -114, size=18)
+    yield Sign("Jet: $9 million", -76, -42, "bad", 15, motion="shake")
+    yield Person("Bob", -188, 6, "carry", "shocked", scale=1.25, motion="shake")
+    yield Prop(_ITEMS["jet"], 80, 0, 175, key="jet", turn=25, motion="bounce")
+    yield Person("Mal", 146, -72, "sit", "silly", scale=0.95, motion="bounce")
