@@ -18,7 +18,7 @@ from distlib.browser._board.displays.audit import (
     logbook,
     tally_sheet,
 )
-from distlib.browser._board.tableaux.audit import Guard, crown_audit
+from distlib.browser._board.tableaux.audit import Guard, crown_at_noon, crown_audit, hot_crown
 from distlib.browser._board.tableaux.pieces import Piece
 from distlib.node import CancelTimer, Map, Message, Node, Send, SetTimer, Step, World
 from distlib.transactions.isolation.sharded import Writer
@@ -140,21 +140,25 @@ class _Rechecked(Thrown):
             return Label("having tea")
         if node.form:
             return Label("calling the police", "bad") if is_wrong else Label("satisfied", "good")
-        return Label("suspicious", "wait") if _find_form(world)[1].total() > 1 else Label("counting")
+        return Label("waiting for the total")
 
     def entries(self, name: str, world: World) -> Sequence[Entry]:
         node, shade = world.nodes[name], [*world.nodes].index(name)
         if isinstance(node, _Guard):
             return [cushion(bool(node.crowns), shade)]
         if isinstance(node, Auditor):
-            return tally_sheet(_find_form(world)[1].tally(), shade)
+            return tally_sheet(node.form.tally() if node.form else {}, shade)
         return []
 
     def tableau(self, world: World) -> Iterable[Piece]:
         (auditor,), (target, form) = world.of(Auditor), _find_form(world)
-        is_rechecked = target == "reader" and bool(form.palace)
-        guards = {"x": Guard(("Gone!", "Still here!")[form.tower] if is_rechecked else ""), "y": Guard()}
-        return crown_audit(_holder(world), guards, form.tally(), "jailed", is_over=bool(auditor.form))
+        if self.harm(world):
+            return hot_crown(form.tally())
+        guards = {name: Guard() for name in PLACES}
+        guards |= {name: Guard(f"I counted {crowns}") for name, crowns in form.tally().items()}
+        if target == "reader" and form.palace:
+            guards["x"] = Guard("Still here!" if form.tower else "Gone!")
+        return crown_audit(_holder(world), guards, form.tally() if auditor.form else {}, is_over=bool(auditor.form))
 
     def dead_end(self, world: World) -> str:
         if _find_form(world)[1].palace:
@@ -189,7 +193,7 @@ class _Rechecked(Thrown):
         if self.harm(world):
             return Stake("The same crown was seen three times.", "bad")
         if target == "y":
-            return Stake("The Tower said “It’s here”.")
+            return Stake("The Tower has counted one crown.")
         if target == "x":
             return Stake("Two crowns, but the check is still to come.", "wait")
         if form.total() > 1:
@@ -310,7 +314,9 @@ class _Logged(Thrown):
             now = time_of_day(_true_time(world) + node.skew)
             guards[node.name] = Guard(last_line(moved_at, has_crown=bool(node.crowns)), clock=now)
         tally = auditor.form.tally() if auditor.form else {}
-        return crown_audit(_holder(world), guards, tally, "jailed", is_over=bool(auditor.form))
+        if self.harm(world):
+            return crown_at_noon(guards, is_counted_twice=any(tally.values()))
+        return crown_audit(_holder(world), guards, tally, is_over=bool(auditor.form))
 
     def dead_end(self, world: World) -> str:
         return "Both clocks are past noon, and the logbooks agree about who had the crown."
@@ -363,10 +369,10 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             boast="Measure twice, arrest once. Your little trick won’t survive a second look.",
             last_word="I asked if it was still there. I should have asked if it had ever left.",
             star=0,
-            rule="If the count reaches two, the Tower guard is asked again.",
+            rule="The guards pass the count along. If it reaches two, the Tower checks again before reporting.",
             so_far=(
                 "The Queen is in jail, so the guards move the crown by throwing it. "
-                "The Tower said “It’s here”, then forwarded the question."
+                "The Tower has counted one crown, and is asking the Palace."
             ),
             why=(
                 "The crown left and came back, so the Tower looked as if nothing had happened. That’s called the ABA "

@@ -132,15 +132,14 @@ class _SlowThrow(Thrown):
             return [logbook(moved_at, shade, has_crown=bool(moved_at) == isinstance(node, _Palace))]
         if not isinstance(node, Auditor):
             return []
-        form = _latest_form(world)
-        return tally_sheet(form.tally() if form else {}, shade)
+        return tally_sheet(node.form.tally() if node.form else {}, shade)
 
     def tableau(self, world: World) -> Iterable[Piece]:
-        (tower,), (palace,), form = world.of(_Tower), world.of(_Palace), _latest_form(world)
+        (tower,), (palace,), form = world.of(_Tower), world.of(_Palace), _final_form(world)
         left, arrived = ("" if each is None else time_of_day(each) for each in (tower.logged_at, palace.logged_at))
         guards = {"x": Guard(last_line(left, has_crown=False)), "y": Guard(last_line(arrived, has_crown=True))}
         holder = "y" if arrived else None if left else "x"
-        is_over = _final_form(world) is not None
+        is_over = form is not None
         queen: QueensDay = "pardoned" if is_over and not self.harm(world) else "jailed"
         return crown_audit(holder, guards, form.tally() if form else {}, queen, is_over=is_over)
 
