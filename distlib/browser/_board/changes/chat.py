@@ -50,7 +50,7 @@ def _is_one_short(phone: Any, sender: str = "bob") -> bool:
 class _Counting(WithoutCat):
     """Shows the count on each acknowledgement, and follows Ann as she counts Bob's texts."""
 
-    goal = "Bury Ann in sushi while Bob has pizza."
+    goal = "Send Ann for sushi and Bob for pizza again."
     headline = "Ann is buried in sushi"
     gag = "avalanche"
     regrets: ClassVar = {
@@ -113,7 +113,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             star=2,
             display=_Counting(),
             arguments={"nodes": group(_CountingFriend, RACE), "messages": "set"},
-            so_far="The same two texts are in flight. Tonight’s special is Mount Sushi, for two.",
+            so_far="Bob’s “Pizza” and Cat’s “Sushi” are in flight again. If Ann sees “Pizza”, she will join Bob.",
         ),
         NUMBERING,
     )

@@ -130,7 +130,7 @@ class Numbers(WithoutCat):
         return label._replace(text=f"#{message.number} {label.text}")
 
     def timer(self, name: str, timer: Hashable) -> str:
-        return "Install update"
+        return "Restart phone"
 
     def is_redundant(self, target: str, message: Any) -> bool:
         return super().is_redundant(target, message.content if isinstance(message, Numbered) else message)
@@ -153,7 +153,7 @@ def _gap(phone: Any) -> int:
 class _Updating(Numbers):
     """Shows the numbers foiling the earlier attacks, and what an update does to them."""
 
-    goal = "Make Bob propose while Ann is out for sushi."
+    goal = "Send Ann for sushi while Bob proposes marriage at the pizzeria."
     headline = "Bob is engaged to a teddy"
     gag = "proposal"
     regrets: ClassVar = {
@@ -175,7 +175,7 @@ class _Updating(Numbers):
         bob: Any = world.nodes["bob"]
         if bob.texts_sent > 1:
             return "Bob’s “Got it” went out as #2, so Ann will wait for his #1."
-        return "The update came before Bob had used a number, so it changed nothing."
+        return "The restart came before Bob had used a number, so it changed nothing."
 
     def pauses(self, step: Happening) -> bool:
         return False
@@ -189,13 +189,13 @@ class _Updating(Numbers):
             return f"{sent} Off he goes, with the ring." if dinner_of(new) else sent
         if step.subject == RESTART:
             if not old.texts_sent:
-                return "Bob’s phone restarts with new emoji. He hasn’t texted, so his next is still #1."
-            news = "Bob’s phone restarts with new emoji, and counts from #1 again."
+                return "Bob’s phone restarts for an update. He hasn’t texted, so his next is still #1."
+            news = "Bob’s phone restarts for an update, and counts from #1 again."
             return f"{news} But “Got it” has already gone out as #2." if old.last_sent > 1 else news
         if step.name == "bob" and not step.is_ignored and new.is_typing():
             if not old.texts_sent:
                 return "He won’t leave until he has texted “Pizza”."
-            return "He won’t leave until he has replied to “Sushi”."
+            return "He won’t leave until he has replied to “Sushi”. You choose when, with his Reply button."
         number = step.subject.number
         if number < old.expected(step.source):
             return (
@@ -218,7 +218,7 @@ class _Updating(Numbers):
 NUMBERING = Change(
     title="Number the texts",
     rule="Each phone numbers its texts. Friends read them in that order, and skip repeats.",
-    so_far="Bob plans to propose over pizza, but hasn’t texted yet. His phone wants to restart for an update.",
+    so_far="This time Bob texts, and replies, only when you press his buttons. His phone also wants to restart.",
     hint="Watch the next number on Bob’s phone. Could “Got it” look like his first text?",
     why=(
         "You restarted Bob’s phone between his two texts, so both were #1. Ann read “Got it”, and saw no gap where "

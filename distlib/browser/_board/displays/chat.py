@@ -56,7 +56,7 @@ class Chat(Story):
         "Friends set off once they’ve heard from everyone, and pizza always beats sushi."
     )
     goal = "Send Ann and Bob to different restaurants."
-    opening = "Both ideas are on their way. Tap a text to deliver it."
+    opening = "Bob has suggested pizza, and Cat sushi. Tap a text to deliver it."
     normal = "Ann gets “Pizza” before leaving, so she meets Bob at the pizzeria."
     normal_moves = (
         f"deliver bob>ann {_PIZZA}",
@@ -129,14 +129,14 @@ class Chat(Story):
         if texts == [_waiting_for(sender.title()) for sender in phone.others]:
             first, second = _awaited(phone)
             return [_waiting_for(f"{first} and {second}")]
-        return texts
+        return sorted(texts, key=lambda text: not text.is_firm)  # “Waiting for” would seem to cover what follows it
 
     def text_from(self, sender: str, phone: Any) -> Entry:
         """Return the box that shows what a phone has heard from one friend."""
         if has_seen(phone, sender):
-            return _picture(sender, f"{sender.title()}: {DISHES[sender]}")
+            return _picture(sender, f"{sender.title()} said “{DISHES[sender]}”")
         if sender in phone.heard:
-            return Entry(f"{sender.title()}: Got it", symbol="check")
+            return Entry(f"{sender.title()} said “Got it”", symbol="check")
         return _waiting_for(sender.title())
 
     def tableau(self, world: World) -> Iterable[Piece]:

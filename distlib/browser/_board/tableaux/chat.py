@@ -1,4 +1,4 @@
-"""The street on which Ann and Bob stand back to back, reading their phones, between a pizzeria and a sushi bar."""
+"""Bob and Ann text from opposite ends of the street, while Cat stands between them with a dead phone."""
 
 from __future__ import annotations
 
@@ -22,17 +22,15 @@ Text: TypeAlias = Literal["", "Pizza", "Sushi", "Got it", "Got it twice", "on ho
 Gag: TypeAlias = Literal["", "stood up", "snail", "avalanche", "proposal"]
 
 _FOOD = {"Pizza": picture("pizza"), "Sushi": picture("sushi")}
-_TICK, _HOURGLASS, _CANDLE = picture("check-mark-button"), picture("hourglass-not-done"), picture("candle")
+_TICK, _HOURGLASS = picture("check-mark-button"), picture("hourglass-not-done")
 _HEART, _HEARTBREAK = picture("red-heart"), picture("broken-heart")
 _TEDDY, _OCTOPUS, _SNAIL = picture("teddy-bear"), picture("octopus"), picture("snail")
 _RING = picture("ring")
-_NEW_EMOJI = (picture("unicorn"), picture("zany-face"), picture("pile-of-poo"))
 
-_SIDES = {"Bob": -1, "Ann": 1, "Pizza": -1, "Sushi": 1}
+_SIDES = {"Bob": -1, "Ann": 1}
 _CASES: dict[str, Colour] = {"Bob": "green", "Ann": "blue"}
-_RESTAURANT, _FAR_SEAT, _NEAR_SEAT, _KERB = 188, 208, 168, 29
-_PHONE_IN_USE, _PHONE_LEFT_BEHIND = 100, 47
-_STRIPES = "".join(box(x, -104, 12, 22, 6) for x in (-36, -12, 12, 36))
+_FRIEND, _PHONE, _RESTAURANT = 202, 122, 154
+_STRIPES = "".join(box(x, -124, 17, 26, 6) for x in range(-68, 69, 34))
 _CHECKS = "".join(box(x * 11 - 33, -8 - 11 * (x % 2), 11, 11, 1) for x in range(7))
 
 
@@ -55,74 +53,36 @@ def evening_out(bob: Diner, ann: Diner, gag: Gag, *, have_split: bool) -> Iterat
         return _sushi_avalanche()
     if have_split and gag == "proposal":
         return _proposal()
+    if bob.has_left and ann.has_left and not have_split:
+        return _together(is_engaged=gag in ("proposal", "snail"))
     return _street(bob, ann, gag, have_split=have_split)
 
 
 def _street(bob: Diner, ann: Diner, gag: Gag, *, have_split: bool) -> Iterator[Piece]:
-    ending: Gag = gag if have_split else ""
-    have_met = bob.has_left and ann.has_left and not have_split
-    yield from _restaurants()
     for diner in (bob, ann):
-        yield from _phone(diner)
-    for diner in (bob, ann):
-        yield from _dining(diner, ending, have_met=have_met) if diner.has_left else _waiting(diner)
-    if have_split:
-        yield Prop(_OCTOPUS, _NEAR_SEAT - 4, -30, 52, motion="sway")
-        yield Prop(_TEDDY, 4 - _NEAR_SEAT, -26, 52, motion="sway")
-    for dish in _FOOD:
-        is_served = any(diner.has_left and diner.wants == dish for diner in (bob, ann))
-        yield from _table(dish, gag, is_served=is_served)
-    if have_met:
-        yield Prop(_RING if gag == "proposal" else _HEART, -118, -88, 52, turn=12, motion="bounce")
-    yield from _gag(ending)
-    if bob.has_restarted and not have_split:
-        for emoji, offset in zip(_NEW_EMOJI, (0, -28, 28), strict=True):
-            yield Prop(emoji, _phone_position(bob) + offset, -128, 30, turn=offset / 2, motion="bounce")
+        if not diner.has_left:
+            yield from _phone(diner)
+            yield from _waiting(diner, gag)
+        elif diner is ann and diner.wants == "Pizza":
+            yield Person("Ann", _RESTAURANT, 6, "run", "happy", scale=1.15, is_flipped=True)
+            yield Sign("Pizza it is!", _RESTAURANT, -130, "speech", key="Ann says")
+        else:
+            yield from _dining(diner, have_split=have_split)
+    yield from _gag(gag) if have_split else _cat()
 
 
-def _restaurants() -> Iterator[Piece]:
-    yield Shape(box(0, 0, 82, 126), "sand", -_RESTAURANT)
-    yield Shape(box(0, -104, 84, 22, 6), "white", -_RESTAURANT)
-    yield Shape(_STRIPES, "red", -_RESTAURANT)
-    yield Shape(box(0, 0, 82, 120), "wood", _RESTAURANT)
-    yield Shape(box(0, 0, 70, 104), "sand", _RESTAURANT)
-    yield Shape("M-45-114q10-2 13-16h64q3 14 13 16l-4 8h-82z", "black", _RESTAURANT)
-    for dish, food in _FOOD.items():
-        yield Shape(box(0, -124, 58, 45, 6), "green" if dish == "Pizza" else "black", _RESTAURANT * _SIDES[dish])
-        yield Prop(food, _RESTAURANT * _SIDES[dish], -126, 40, key=f"{dish} sign")
-
-
-def _table(dish: str, gag: Gag, *, is_served: bool) -> Iterator[Piece]:
-    """Yield a table whose cloth hides the legs of a friend who has walked up to it."""
-    side = _SIDES[dish]
-    x = _RESTAURANT * side
-    yield Shape(box(0, 4, 82, 40, 6), "white", x)
-    yield Shape(_CHECKS if dish == "Pizza" else box(0, -8, 82, 12, 1), "red" if dish == "Pizza" else "black", x)
-    if gag == "avalanche" and dish == "Sushi":
-        yield from _mountain(x - 12 * is_served, -30, rows=2 if is_served else 3, size=28)
-    elif is_served:
-        yield Prop(_FOOD[dish], x - 2 * side, -22, 36, key=f"{dish} for dinner", motion="bounce")
-    elif gag == "proposal" and dish == "Pizza":
-        yield Prop(_RING, x, -34, 52)
-    else:
-        yield Prop(_CANDLE, x, -32, 32, key=f"{dish} candle")
-
-
-def _mountain(x: float, y: float, rows: int, size: float) -> Iterator[Piece]:
-    """Yield a pyramid of sushi."""
-    for row in range(rows):
-        for place in range(rows - row):
-            across = (place - (rows - row - 1) / 2) * size * 0.85
-            yield Prop(_FOOD["Sushi"], x + across, y - row * size * 0.6, size, key=f"sushi {row} {place}")
-
-
-def _phone_position(diner: Diner) -> float:
-    return _SIDES[diner.name] * (_PHONE_LEFT_BEHIND if diner.has_left else _PHONE_IN_USE)
+def _cat() -> Iterator[Piece]:
+    """Yield Cat in the distance, holding out a phone whose battery is empty."""
+    yield Person("Cat", -16, -10, "point", "worried", scale=0.8)
+    yield Shape(box(0, 0, 28, 48, 5), "black", 28, -42, key="Cat’s phone")
+    yield Shape(box(0, -10, 14, 26, 2) + "M-2-38h4", "white", 28, -42, width=2, key="Cat’s battery")
+    yield Shape(box(0, -12, 10, 6, 1), "red", 28, -42, key="Cat’s charge")
+    yield Sign("Cat: phone dead", 0, -106, size=14)
 
 
 def _phone(diner: Diner) -> Iterator[Piece]:
     """Yield a giant phone with a row for each sender. Each sender's legs are hidden by the part below."""
-    x, case, owner = _phone_position(diner), _CASES[diner.name], diner.name
+    x, case, owner = _PHONE * _SIDES[diner.name], _CASES[diner.name], diner.name
     yield Shape(box(0, 4, 86, 134, 12), case, x, key=f"{owner}’s phone")
     for (sender, text), y in zip(diner.texts.items(), (-72, -24), strict=True):
         key = f"{sender} on {owner}’s phone"
@@ -149,37 +109,65 @@ def _text(text: Text, x: float, y: float, key: str) -> Iterator[Piece]:
             yield Prop(_FOOD.get(text, _TICK), x, y, 36, key=key, motion="bounce")
 
 
-def _waiting(diner: Diner) -> Iterator[Piece]:
+def _waiting(diner: Diner, gag: Gag) -> Iterator[Piece]:
     side = _SIDES[diner.name]
-    x = _KERB * side
+    x = _FRIEND * side
     mood: Mood = "suspicious" if diner.remark else "happy" if diner.wants else "calm"
-    yield Person(diner.name, x, 6, "shrug" if diner.remark else "stand", mood, scale=0.92, is_flipped=side < 0)
+    yield Person(diner.name, x, 6, "stand", mood, scale=1.05, is_flipped=side > 0)
     if diner.remark:
-        yield Sign(diner.remark, x + 22 * side, -126, "speech", key=f"{diner.name} says")
-    elif diner.wants:
-        yield Shape(disc(0, -138, 27, 24) + disc(0, -108, 4), "white", x, key=f"{diner.name} thinks")
-        yield Prop(_FOOD[diner.wants], x, -120, 36, key=f"{diner.name} wants", motion="bounce")
+        yield Sign(diner.remark, 168 * side, -134, "speech", key=f"{diner.name} says")
+        return
+    if diner.wants:
+        wish = _RING if gag == "proposal" and diner.name == "Bob" else _FOOD[diner.wants]
+        yield Shape(disc(0, -147, 27, 23) + disc(0, -118, 4), "white", x, key=f"{diner.name} thinks")
+        yield Prop(wish, x, -129, 36, key=f"{diner.name} wants", motion="bounce")
+    if diner.has_restarted:
+        yield Sign("Restarted", _PHONE * side, -136, "bad", 15, motion="shake")
 
 
-def _dining(diner: Diner, gag: Gag, *, have_met: bool) -> Iterator[Piece]:
-    side = _SIDES[diner.wants]
-    x = side * (_FAR_SEAT if side == _SIDES[diner.name] else _NEAR_SEAT)
-    mood: Mood = "happy" if not gag else "shocked" if side > 0 else "worried"
-    yield Person(diner.name, x, 2, "cheer" if have_met else "walk", mood, scale=0.92, is_flipped=x > -_RESTAURANT)
-    if gag == "stood up":
-        yield Sign("Ann?" if side < 0 else "…Bob?", 196 * side, -102, "speech")
-    elif not gag and not have_met:
-        yield Sign("Two, please!", 172 * side, -102, "speech", key=f"{diner.name} says")
+def _dining(diner: Diner, *, have_split: bool) -> Iterator[Piece]:
+    """Yield a friend at a table for two. Once the friends have split up, a stand-in takes the other seat."""
+    side, is_pizza = _SIDES[diner.name], diner.wants == "Pizza"
+    x = _RESTAURANT * side
+    yield Shape(box(0, 0, 146, 140), "wood", x, key=f"{diner.wants}: frame")
+    yield Shape(box(0, 0, 134, 134), "sand", x, key=f"{diner.wants}: wall")
+    yield Shape(box(0, -124, 152, 26, 6), "white", x, key=f"{diner.wants}: awning")
+    yield Shape(_STRIPES, "red" if is_pizza else "black", x, key=f"{diner.wants}: stripes")
+    yield Sign("Pizzeria" if is_pizza else "Sushi bar", x, -140)
+    mood: Mood = "happy" if not have_split else "worried" if is_pizza else "shocked"
+    yield Person(diner.name, x + 32 * side, 2, "stand", mood, scale=1.05, is_flipped=side > 0)
+    if have_split:
+        yield Prop(_TEDDY if is_pizza else _OCTOPUS, x - 34 * side, -30, 62, motion="sway")
+    yield Shape(box(0, 6, 146, 38, 6), "white", x, key=f"{diner.wants}: table")
+    yield Prop(_FOOD[diner.wants], x, -2, 42, key=f"{diner.wants} for dinner", motion="bounce")
 
 
 def _gag(gag: Gag) -> Iterator[Piece]:
-    match gag:
-        case "stood up":
-            yield Prop(_HEARTBREAK, 0, -118, 54, motion="shake")
-        case "snail":
-            yield Prop(_SNAIL, -28, -126, 48, is_flipped=True)
-            yield Prop(_FOOD["Pizza"], -58, -132, 34, turn=-20, key="late pizza")
-            yield Sign("Coming, Ann!", 56, -136, "plain")
+    if gag == "snail":
+        yield Prop(_SNAIL, 0, 6, 90, is_flipped=True)
+        yield Prop(_FOOD["Pizza"], -16, -58, 48, turn=-20, key="late pizza")
+        yield Sign("Coming, Ann!", 0, -112, "speech")
+    else:
+        yield Prop(_HEARTBREAK, 0, -40, 90, motion="shake")
+
+
+def _pizzeria() -> Iterator[Piece]:
+    yield Shape(box(0, 6, 460, 166, 8), "red", key="pizzeria")
+    yield Shape(box(0, -6, 440, 144), "pink", key="pizzeria: wall")
+
+
+def _together(*, is_engaged: bool) -> Iterator[Piece]:
+    """Yield the inside of the pizzeria, with Bob and Ann on either side of one table."""
+    yield from _pizzeria()
+    yield Person("Bob", -130, 4, "point" if is_engaged else "cheer", "happy", scale=1.3)
+    yield Person("Ann", 110, 4, "cheer", "happy", scale=1.3, is_flipped=True, motion="bounce")
+    yield Shape(box(0, 4, 82, 44, 6), "white", key="table")
+    yield Shape(_CHECKS, "red", key="table: checks")
+    yield Prop(_FOOD["Pizza"], 0, -34, 46, key="Pizza for dinner")
+    yield Prop(_HEART, 6, -96, 46, turn=12, motion="bounce")
+    if is_engaged:
+        yield Prop(_RING, -64, -62, 54, motion="bounce")
+        yield Sign("Yes!", 184, -114, "speech")
 
 
 def _sushi_avalanche() -> Iterator[Piece]:
@@ -201,8 +189,7 @@ def _sushi_avalanche() -> Iterator[Piece]:
 
 def _proposal() -> Iterator[Piece]:
     """Yield the inside of the pizzeria, where Bob offers the ring to the bear in Ann's chair."""
-    yield Shape(box(0, 6, 460, 166, 8), "red", key="pizzeria")
-    yield Shape(box(0, -6, 440, 144), "pink", key="pizzeria: wall")
+    yield from _pizzeria()
     yield from _window(166, "Ann", "Sushi")
     yield Person("Bob", -126, 4, "point", "sheepish", scale=1.15)
     yield Prop(_RING, -68, -54, 46, motion="bounce")
