@@ -54,7 +54,7 @@ def test_the_shredders_round_leaves_every_duplicate_to_the_player():
 
 def test_the_letters_wait_in_the_order_in_which_alice_wrote_them():
     scene = ONE_DESK.board(games.arguments(NAME)).scene("")
-    assert [letter["text"] for letter in scene["flying"]] == ["Order: $1,000", "Cancel 1st order", "Order: $10"]
+    assert [letter["text"] for letter in scene["flying"]] == ["Order: $1,000", "Cancel", "Order: $10"]
 
 
 def test_a_second_ready_is_told_why_it_draws_no_second_go_ahead():

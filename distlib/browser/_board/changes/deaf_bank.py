@@ -230,8 +230,6 @@ class _OneDesk(PizzaOrder):
         label = super().message(message)
         if isinstance(message, tpc.Prepare):
             return label._replace(text=f"Order: {_price(message.transfer)}")
-        if isinstance(message, tpc.Decision) and message.transfer == BIG:
-            return label._replace(text="Cancel 1st order")
         is_yes = isinstance(message, tpc.Vote) and message.answer == "yes"
         return label._replace(text=f"{_price(message.transfer)} ready") if is_yes else label
 
@@ -279,7 +277,7 @@ def _explain_desk(step: Happening) -> str:
     if step.subject.state == tpc.COMMITTED:
         return f"He pays the order on his desk: {_price(on_desk)}."
     if on_desk != step.subject.transfer:
-        return "Alice cancelled the $1,000 order, but he bins the $10 one, which arrived first."
+        return "Alice meant the $1,000 order, but “Cancel” doesn’t say so. He bins the $10 order on his desk."
     return f"He sweeps the {_price(on_desk)} order off his desk."
 
 
@@ -308,12 +306,13 @@ _DEAF_BANK = (
     Change(
         title="One order at a time",
         star=1,
-        rule="While one order fills his desk, the manager refuses others. “Go ahead” pays it; “Cancel” bins it.",
-        so_far="Alice ordered 100 pizzas ($1,000), cancelled them, and ordered just one ($10) instead.",
+        rule="The manager’s desk holds one order. “Go ahead” pays whichever is there, and “Cancel” bins it.",
+        so_far="Round 1’s proof covered one order. Now Alice has cancelled 100 pizzas ($1,000) and ordered one ($10).",
         hint="Alice says “Go ahead” only after “$10 ready”. Could a different order be on the desk by then?",
         why=(
-            "You swapped the orders, so the “Go ahead” for $10 released the cancelled $1,000. It didn’t say which "
-            "order it meant. Every message needs an order number, which databases call a transaction ID."
+            "You swapped the orders, so the “Go ahead” for $10 paid the cancelled $1,000. Round 1’s proof assumed a "
+            "single order. With two, every message must say which order it means, using a number that databases call "
+            "a transaction ID."
         ),
         boast="No more shredder, so duplicates won’t fool him. I’ve shrunk his desk instead.",
         last_word="In fairness, it came with a free dip.",

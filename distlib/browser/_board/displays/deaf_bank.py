@@ -223,7 +223,7 @@ class _DeafManager(PizzaOrder):
     boast = "One word from Alice, and all work stops. My bank is a very good listener."
     last_word = "My bank may be deaf, but it never loses a penny."
     prelude = (REQUEST, "deliver coordinator>p2 Prepare", "deliver p2>coordinator Vote")
-    opening = "Alice wants 100 pizzas, and has written to her bank for the money."
+    opening = "Alice has ordered 100 pizzas. Normally the manager says “Ready”, she says “Go ahead”, and he pays."
     experiments = (
         Experiment(
             "La la la",
@@ -271,18 +271,18 @@ class _DeafManager(PizzaOrder):
                 "A message only tells you about the past, and one that is out of date is called stale."
             ),
             last_word="He was ready. I never said when.",
-            rule="The manager never lies. He says “Ready” only after he has counted out every penny.",
+            rule="The manager posts “Ready” to Alice once he has counted the money. “Cancel” makes him put it away.",
             on_loss="A lost letter misleads nobody. Alice has to read “Ready”.",
             display=_AtTheBeach(),
             flaw="While “Ready” is in the post, he can get “Cancel” and put the pennies away.",
         ),
         Guarantee(
             "Alice never pays for a cancelled order.",
-            rule="The bank pays only on “Go ahead”. Alice sends either that or “Cancel”, never both.",
+            rule="The bank pays only on Alice’s “Go ahead”. For her one order, she sends that or “Cancel”, never both.",
         ),
     )
     hint = "Her money moves only after “Go ahead”. Can you get Alice to say that once she has cancelled?"
-    why = "The bank pays only on “Go ahead”. Alice never says that about an order that she has cancelled."
+    why = "The bank pays only on “Go ahead”. Alice has just one order, and never says that after cancelling it."
 
     def with_ghost_fields(self, nodes: Mapping[str, Any]) -> Mapping[str, Any]:
         """Make both participants record what they have ignored. Stored links include such steps by both."""
