@@ -21,7 +21,7 @@ from distlib.browser._board.displays.trip_state import (
     has_only_a_bed,
     paid_for,
 )
-from distlib.browser._board.tableaux.trip import Agent, Place
+from distlib.browser._board.tableaux.trip import Agent, Fate, Place
 from distlib.node import CancelTimer, Map, Message, Save, Send, SetTimer, Step, World
 from distlib.puzzles import tpc as chapter
 
@@ -221,7 +221,8 @@ class Numbered(Trip):
     def agent(self, world: World) -> Agent:
         """Return an agent whose thought bubble shows request numbers instead of votes."""
         waiting = sorted(getattr(world.nodes[AGENT], "missing", ()))
-        return super().agent(world)._replace(thought=" ".join(f"{self.tag(each)}?" for each in waiting), yeses=())
+        thought = f"Deciding {', '.join(map(self.tag, waiting))}" if waiting else ""
+        return super().agent(world)._replace(thought=thought, yeses=())
 
     def places(self, name: str, world: World) -> Sequence[Place]:
         """Return a seat or a room for each of a company's bookings."""
@@ -322,6 +323,9 @@ class _FullFlight(Numbered):
     def agent(self, world: World) -> Agent:
         node: Any = world.nodes[AGENT]
         return super().agent(world)._replace(mark=node.mark)
+
+    def fate(self, world: World) -> Fate:
+        return "swimming" if self.harm(world) else super().fate(world)
 
     def places(self, name: str, world: World) -> Sequence[Place]:
         if name == AIRLINE:

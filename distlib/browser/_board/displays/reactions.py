@@ -38,7 +38,7 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
     "A bed, but no flight": [
         ("Alice", "My room has a lovely view, I’m told."),
         ("Alice", "It’s only 2,000 miles. I’ll swim."),
-        ("Alice", "There’s a stranger in my seat."),
+        ("Alice", "The brochure said I’d swim with dolphins."),
     ],
     "A holiday on paper": [("Alice", "I’ll lie on the confirmation and think of the sea.")],
     "A flight and a bed": [("Alice", "Wish you were here. Not the engineer.")],

@@ -36,7 +36,7 @@ PRICE = 900
 
 _NO_BED, _NO_FLIGHT, _TWICE = "A flight, but no bed", "A bed, but no flight", "Two holidays, one Alice"
 _ON_PAPER = "A holiday on paper"
-_ENDINGS: dict[str, Fate] = {_NO_BED: "bench", _NO_FLIGHT: "swimming", _TWICE: "twice", _ON_PAPER: "paper"}
+_ENDINGS: dict[str, Fate] = {_NO_BED: "bench", _NO_FLIGHT: "left behind", _TWICE: "twice", _ON_PAPER: "paper"}
 _OUTCOMES = {tpc.COMMITTED: "booked", tpc.ABORTED: "cancelled"}
 """The story's words for the two decisions."""
 _PICTURES = {
@@ -81,7 +81,7 @@ class Trip(Story):
             return Label("“Wait, what?”", "bad")
         if self.has_holiday(world):
             return Label("“Bliss!”", "good")
-        return Label("“Oh, come on”" if has_announced_an_abort(world) else "“I can’t wait!”", "wait")
+        return Label("“Oh, come on”", "wait") if has_announced_an_abort(world) else Label("“I can’t wait!”", "good")
 
     def holdings(self, name: str, world: World) -> str:
         """Return a company's status."""
@@ -113,7 +113,7 @@ class Trip(Story):
         return "cancelled: refuse retries" if agent.log.get(TRANSFER) == tpc.ABORTED else self.disk(AGENT, agent.log)
 
     def tableau(self, world: World) -> Iterable[Piece]:
-        """Return Alice and the agent, between the plane and the hotel."""
+        """Return the agent or Alice, between the plane and the hotel."""
         seats, rooms = (self.places(name, world) if name in world.nodes else () for name in COMPANIES)
         return holiday(Holiday(self.fate(world), self.agent(world), seats, rooms))
 
@@ -121,13 +121,13 @@ class Trip(Story):
         """Return Alice's part in the tableau."""
         if harm := self.harm(world):
             return _ENDINGS[harm]
-        if self.has_holiday(world):
-            return "beach"
-        return "let down" if has_announced_an_abort(world) else "waiting"
+        return "beach" if self.has_holiday(world) else "waiting"
 
     def agent(self, world: World) -> Agent:
         """Return the agent's part in the tableau."""
         thought = _OUTCOMES.get(state_of(AGENT, world), "").capitalize()
+        if has_forgotten_an_abort(world):
+            thought = "Alice who?"
         return Agent(world.nodes[AGENT] is not None, thought, counted_yeses(world), len(paid_for(world)))
 
     def places(self, name: str, world: World) -> Sequence[Place]:
@@ -260,7 +260,7 @@ def _explain_agent(step: Happening, before: str, after: str) -> str:
         case tpc.Begin() if step.is_ignored:
             return f"It remembers that this trip is {_OUTCOMES.get(before, 'in progress')}, so it refuses the retry."
         case tpc.Begin() if has_announced_an_abort(step.before) or companies_that_have(tpc.ABORTED, step.before):
-            return "It forgot that it cancelled, so it waits for two yeses again. You can resend an old yes."
+            return "It asks both companies again, but we hold those questions back. Will it accept their stale yeses?"
         case tpc.Begin():
             return "It asks the airline for a seat and the hotel for a room."
         case tpc.Vote() if step.is_ignored:
@@ -324,11 +324,13 @@ class _ShortLog(Trip):
         "To keep its log short, the agent doesn’t number Alice’s requests, and keeps cancellations in memory."
     )
     normal = "When nothing fails, both companies say yes, the agent books the trip, and Alice is off to the beach."
-    goal = "Book Alice only half a holiday."
+    goal = "Book half of Alice’s trip, and cancel the rest."
     boast = "Same Alice, same trip. Why number requests, or log holidays that nobody takes?"
     last_word = "Fine, I’ll number the requests. But my log still travels light."
     prelude = ("deliver customer", *(f"deliver coordinator>{name} Prepare" for name in COMPANIES))
-    opening = "The airline and the hotel have each sent a yes. The agent needs both to book the trip."
+    opening = (
+        "The airline and the hotel have each sent a yes. The agent books if it gets both, or cancels if it times out."
+    )
     experiments = (
         Experiment(
             "Mental note",
@@ -356,8 +358,9 @@ class _ShortLog(Trip):
         "retry? If you’ve used up a “Yes”, Resend brings it back."
     )
     why = (
-        "The agent forgot it had cancelled, and accepted a retry. The real flaw: requests have no numbers, so "
-        "the old yeses counted again. A trip that is both cancelled and booked breaks atomicity: all or nothing."
+        "Your crash erased the cancellation, so the agent accepted Alice’s retry and counted the stale yeses. Half a "
+        "trip breaks atomicity: all or nothing. Either fix would have stopped you: logging the cancellation on disk, "
+        "or numbering the requests."
     )
 
     def status(self, name: str, world: World) -> Label:
@@ -368,11 +371,11 @@ class _ShortLog(Trip):
 
     def twist(self, step: Happening, before: str, after: str) -> str:
         if _counts_a_yes_after_cancelling(step):
-            return "A yes has no number, so an old one looks like a new one. The agent counts it, and needs one more."
+            return "A yes has no number, so this stale one looks new. The agent counts it, and needs one more."
         if not is_decision(step):
             return ""
         if after == tpc.ABORTED:
-            return "The agent cancels, and makes a mental note to refuse any retry. Nothing goes on disk."
+            return "The agent cancels, so both yeses are stale: out of date. It will refuse retries while it remembers."
         if state_of(str(step.source), step.before) == tpc.ABORTED:
             return (
                 f"The {COMPANIES[str(step.source)]} has cancelled since it sent this yes, but the agent books anyway!"
@@ -389,7 +392,7 @@ class _ShortLog(Trip):
         if not has_forgotten_an_abort(world):
             return super().warning(world)
         if missing_votes(world.nodes[AGENT]):
-            return "Alice’s retry needs two yeses."
+            return "Both yeses are stale, but look new."
         return "The agent forgot that it cancelled!"
 
     def dead_end(self, world: World) -> str:

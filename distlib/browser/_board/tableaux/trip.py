@@ -2,31 +2,30 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from typing import Literal, NamedTuple, TypeAlias
 
-from distlib.browser._board.tableaux.pieces import Look, Mood, Person, Piece, Prop, Shape, Sign, box, disc, picture
+from distlib.browser._board.tableaux.pieces import Look, Person, Piece, Prop, Shape, Sign, box, disc, picture
 
 Use: TypeAlias = Literal["free", "held", "booked", "resold"]
 Yes: TypeAlias = Literal["missing", "fresh", "stale"]
-Fate: TypeAlias = Literal["waiting", "let down", "beach", "bench", "swimming", "paper", "twice", "forever"]
+Fate: TypeAlias = Literal["waiting", "beach", "bench", "left behind", "swimming", "paper", "twice", "forever"]
 
-_SUITCASE, _THUMB, _COBWEB = picture("luggage"), picture("thumbs-up"), picture("spider-web")
+_SUITCASE, _COBWEB = picture("luggage"), picture("spider-web")
 _DRINK, _GULL = picture("tropical-drink"), picture("bird")
 _RAIN, _SHARK = picture("cloud-with-rain"), picture("shark")
-_CAR, _MONEY, _SHADES = picture("automobile"), picture("money-with-wings"), picture("sunglasses")
+_CAR, _SHADES = picture("automobile"), picture("sunglasses")
 _CHOCOLATE, _BANG = picture("chocolate-bar"), picture("collision")
 
-_PLANE, _ALICE, _AGENT, _HOTEL = -166, -60, 34, 168
+_PLANE, _AGENT, _HOTEL = -154, 0, 158
 _LABELS: dict[Use, tuple[str, Look]] = {
     "free": ("", "plain"),
-    "held": ("On hold", "wait"),
+    "held": ("", "wait"),
     "booked": ("Booked", "good"),
     "resold": ("Resold", "bad"),
 }
-_CLOUD = box(0, -104, 124, 58, 28) + disc(-22, -156, 17) + disc(14, -156, 20) + disc(26, -98, 6)
 _FUSELAGE = "M-44-58h78l18-34h16l-4 52q-4 26-40 26h-68q-26 0-26-20q0-24 26-24z"
-_WAVES = "M-238-22" + "q11-14 22 0q11 12 22 0" * 5 + "q4 38-40 38h-140q-44 0-40-38z"
+_SEA = "M-704-26" + "q11-12 22 0t22 0" * 32 + "v500H-704z"
 
 
 class Place(NamedTuple):
@@ -61,17 +60,14 @@ class Holiday(NamedTuple):
 
 
 def holiday(scene: Holiday) -> Iterator[Piece]:
-    """Yield the scene from left to right, with Alice in front."""
-    fate = scene.fate
-    if not scene.seats:
-        yield Prop(_CAR, _PLANE, 8, 116, is_flipped=True)
-    elif fate == "swimming":
-        yield from _plane(scene.seats, _PLANE + 8, -62)
-    elif fate != "bench":
-        yield from _plane(scene.seats, _PLANE, 0)
-    yield from _hotel(scene.rooms, fate)
-    yield from _agent(scene.agent, fate)
-    yield from _alice(fate)
+    """Yield the agent between the two companies or, at an ending, what has become of Alice."""
+    if scene.fate in ("waiting", "beach", "paper"):
+        yield from _plane(scene.seats, _PLANE, 0) if scene.seats else [Prop(_CAR, _PLANE, 8, 130, is_flipped=True)]
+    if scene.fate == "swimming":
+        yield from _swim()
+        return
+    yield from _hotel(scene.rooms, scene.fate)
+    yield from _agent(scene.agent) if scene.fate == "waiting" else _ending(scene.fate)
 
 
 def _spread(places: Sequence[Place], middle: float, gap: float) -> Iterator[tuple[Place, float]]:
@@ -81,12 +77,10 @@ def _spread(places: Sequence[Place], middle: float, gap: float) -> Iterator[tupl
 
 
 def _occupant(place: Place, stranger: str, x: float, y: float) -> Iterator[Piece]:
-    """Yield a place's occupant: a stranger if it was resold, or else the guest, drawn faintly while on hold."""
+    """Yield a place's occupant: a stranger if it was resold, or the guest or her luggage if it is booked."""
     key = f"{stranger}’s place {place.tag}"
     if place.use == "resold":
         yield Person(stranger, x, y, "wave", "smug", scale=0.8, is_flipped=True, motion="bounce", key=key)
-    elif place.use == "held":
-        yield Person(place.guest, x, y, scale=0.8, is_faint=True, key=key)
     elif place.use == "booked" and place.guest != "Alice":
         yield Person(place.guest, x, y, "cheer", "happy", scale=0.8, motion="bounce", key=key)
     elif place.use == "booked":
@@ -99,10 +93,16 @@ def _label(place: Place, company: str, x: float, y: float) -> Iterator[Piece]:
         yield Sign(text, x, y, look, key=f"{company}’s label {place.tag}")
 
 
+def _reservation(row: Iterable[tuple[Place, float]], company: str, y: float) -> Iterator[Piece]:
+    """Yield one sign for all of a company's places that are on hold."""
+    if held := [x for place, x in row if place.use == "held"]:
+        yield Sign("Reserved", sum(held) / len(held), y, "wait", turn=-4, key=f"{company}’s reservation")
+
+
 def _plane(seats: Sequence[Place], x: float, y: float) -> Iterator[Piece]:
     row = [*_spread(seats, x - 8, 50)]
     for seat, across in row:
-        yield Shape(box(8, -50, 30, 32, 9), "purple", across, y, key=f"seat {seat.tag}")
+        yield Shape(box(0, -50, 34, 52, 12), "purple", across, y, key=f"seat {seat.tag}")
         yield from _occupant(seat, "Director", across, y - 22)
     yield Shape("M-36-16v10M28-16v10", "slate", x, y, width=4)
     yield Shape(disc(-36, -5, 8) + disc(28, -5, 8), "black", x, y)
@@ -111,6 +111,7 @@ def _plane(seats: Sequence[Place], x: float, y: float) -> Iterator[Piece]:
     yield Shape(disc(-71, -50, 3.5, 15) + disc(-71, -20, 3.5, 15), "slate", x, y)
     for seat, across in row:
         yield from _label(seat, "airline", across, y - 26)
+    yield from _reservation(row, "airline", y - (64 if len(seats) == 1 else 110))
 
 
 def _hotel(rooms: Sequence[Place], fate: Fate) -> Iterator[Piece]:
@@ -124,38 +125,39 @@ def _hotel(rooms: Sequence[Place], fate: Fate) -> Iterator[Piece]:
         yield Shape(box(0, -42, width - 14, 24, 9), "white", x, key=f"pillow {room.tag}")
         if fate == "forever":
             yield Prop(_CHOCOLATE, x, -42, 42)
-        elif not (fate == "twice" and room is rooms[0]):
-            yield from _occupant(room, "Queen", x, -8)
+        elif fate == "twice" and room is rooms[0]:
+            yield Prop(_DRINK, x, -36, 48)
         else:
-            yield Person("Alice", x, -8, "cheer", "shocked", scale=0.85)
+            yield from _occupant(room, "Queen", x, -8)
         yield Shape(box(0, 0, width + 2, 42, 9), "blue", x, key=f"blanket {room.tag}")
         yield Shape(box(0, -34, width + 2, 9), "water", x, key=f"sheet {room.tag}")
         yield from _label(room, "hotel", x, -6)
+    is_empty = len(rooms) == 1 and fate != "forever"
+    yield from _reservation(_spread(rooms, _HOTEL, 50), "hotel", -52 if is_empty else -90)
 
 
-def _agent(agent: Agent, fate: Fate) -> Iterator[Piece]:
-    """Yield a computer on a desk. Its memory is a thought bubble, and its log is the paper on the desk's front."""
+def _agent(agent: Agent) -> Iterator[Piece]:
+    """Yield a computer on a desk. It says what it has in memory, and its log is the paper on the desk's front."""
     yield Shape(box(0, 4, 92, 42) + box(0, -34, 104, 8), "wood", _AGENT)
-    yield Shape(box(0, -46, 70, 48, 8) + box(0, -41, 28, 8, 2), "slate", _AGENT)
-    yield Shape(box(0, -51, 60, 38, 5), "water" if agent.is_up else "black", _AGENT, key="screen")
+    yield Shape(box(0, -48, 96, 74, 10) + box(0, -41, 32, 10, 2), "slate", _AGENT)
+    yield Shape(box(0, -54, 84, 62, 6), "water" if agent.is_up else "black", _AGENT, key="screen")
     yield from _log(agent)
     if not agent.is_up:
-        yield Shape("M-17-79l10 10m0-10l-10 10M7-79l10 10m0-10l-10 10M-8-59h16", "white", _AGENT, width=3)
-        yield Prop(_BANG, _AGENT, -96, 62, motion="shake")
+        yield Shape("M-24-100l14 14m0-14l-14 14M10-100l14 14m0-14l-14 14M-10-70h20", "white", _AGENT, width=4)
+        yield Prop(_BANG, _AGENT, -112, 56, motion="shake")
         return
-    is_at_fault = fate not in ("waiting", "let down", "beach")
-    mouth = "M-12-60q4-5 8 0t8 0t8 0" if is_at_fault else "M-10-64q10 10 20 0"
-    yield Shape(f"M-12-79v5M12-79v5{mouth}", "black", _AGENT, width=4, key="face")
-    if is_at_fault:
-        return
-    yield Shape(_CLOUD, "white", _AGENT)
-    if agent.yeses:
-        yield from _yeses(agent.yeses)
-    elif agent.thought:
-        look: Look = "bad" if agent.thought == "Cancelled" else "plain"
-        yield Sign(agent.thought, _AGENT, -122, look, motion="bounce", key="thought")
-    else:
-        yield Shape("M-26-132h.1M0-132h.1M26-132h.1", "stone", _AGENT, width=9)
+    mouth = "M-15-69q15-12 30 0" if agent.thought == "Cancelled" else "M-15-76q15 15 30 0"
+    yield Shape(f"M-17-99v8M17-99v8{mouth}", "black", _AGENT, width=5, key="face")
+    if "stale" in agent.yeses:
+        yield Sign("Stale yes counted", _AGENT, -134, "bad", motion="shake", key="thought")
+    elif words := _remark(agent):
+        yield Sign(words, _AGENT, -130, "speech", motion="bounce", key="thought")
+
+
+def _remark(agent: Agent) -> str:
+    if not agent.yeses:
+        return agent.thought
+    return "One more yes…" if "fresh" in agent.yeses else "A seat? A room?"
 
 
 def _log(agent: Agent) -> Iterator[Piece]:
@@ -170,55 +172,44 @@ def _log(agent: Agent) -> Iterator[Piece]:
         yield Shape("M-7-19l5 6l9-14", "green", x, width=4.5, motion="bounce")
 
 
-def _yeses(yeses: Sequence[Yes]) -> Iterator[Piece]:
-    """Yield two slots in the agent's thought bubble, with a thumb for each yes that it has counted."""
-    for yes, side in zip(yeses, (-1, 1), strict=True):
-        x, is_stale = _AGENT + 27 * side, yes == "stale"
-        yield Shape(disc(0, -134, 23), "stone", x, width=2.5, is_dashed=True, key=f"slot {side}")
-        if yes == "missing":
-            continue
-        yield Shape(disc(0, -134, 23), "stone" if is_stale else "green", x, key=f"yes {side}")
-        yield Prop(_THUMB, x, -118, 33, turn=12 * is_stale, motion="bounce", key=f"thumb {side}")
-        if is_stale:
-            yield Prop(_COBWEB, x - 17, -132, 30, key=f"cobweb {side}")
-            yield Sign("Old yes", x + 14 * side, -94, "bad", 15, key=f"old yes {side}")
+def _swim() -> Iterator[Piece]:
+    """Yield the open sea, in which Alice swims for her hotel with a shark behind her."""
+    yield Shape(_SEA, "water", 22, -44, key="distant sea")
+    yield Prop(_SHARK, -156, -4, 130, is_flipped=True, motion="shake")
+    yield Person("Alice", -14, 10, "cheer", "shocked", scale=1.45, turn=8, motion="sway")
+    yield Shape(box(0, -40, 8, 110), "wood", 156, key="signpost")
+    yield Shape(disc(0, -28, 34, 28), "red", 156, key="buoy")
+    yield Sign("Your hotel →", 156, -112, size=19)
+    yield Sign("2,000 miles", 156, -74, "bad", 19)
+    yield Shape(_SEA, "blue", key="sea")
 
 
-def _alice(fate: Fate) -> Iterator[Piece]:
+def _ending(fate: Fate) -> Iterator[Piece]:
     match fate:
-        case "waiting" | "let down":
-            mood: Mood = "happy" if fate == "waiting" else "suspicious"
-            yield Person("Alice", _ALICE, 6, "carry", mood, _SUITCASE, scale=0.95)
         case "beach":
-            yield Shape("M0 0v-130", "wood", _ALICE - 40, 4, width=5, turn=10)
-            yield Shape("M-50-122a50 36 0 0 1 100 0z", "red", _ALICE - 40, 4, turn=10)
-            yield Shape("M-17-122a17 36 0 0 1 34 0z", "white", _ALICE - 40, 4, turn=10)
-            yield Person("Alice", _ALICE, 6, "wave", "happy", _DRINK, motion="bounce")
+            yield Person("Alice", -4, 6, "wave", "happy", _DRINK, scale=1.4, motion="bounce")
         case "bench":
-            yield Shape("M-66-74h132M-66-56h132M-72-34h144M-56-74V2M56-74V2", "wood", -140, width=10)
-            yield Person("Alice", -140, 4, "sit", "worried", scale=1.1)
-            yield Prop(_GULL, -92, -76, 50, motion="bounce")
-            yield Prop(_SUITCASE, -194, -36, 46)
-            yield Prop(_RAIN, -144, -108, 66, motion="sway")
-            yield Sign("Do not disturb", _HOTEL - 10, -140, "speech")
-        case "swimming":
-            yield Person("Alice", _ALICE - 6, 14, "cheer", "shocked", scale=0.95, turn=8, motion="sway")
-            yield Shape(_WAVES, "blue")
-            yield Prop(_SHARK, -150, 12, 66, is_flipped=True, motion="shake")
-            yield Sign("Only 2,000 miles!", 24, -112, "speech")
+            yield Shape("M-100-80h200M-100-60h200M-106-36h212M-86-80V2M86-80V2", "wood", -96, width=11)
+            yield Person("Alice", -96, 6, "sit", "worried", scale=1.3)
+            yield Prop(_GULL, -20, -82, 56, motion="bounce")
+            yield Prop(_RAIN, -170, -94, 74, motion="sway")
+            yield Sign("Do not disturb", _HOTEL, -140, "speech")
+        case "left behind":
+            yield from _plane([Place("resold")], _PLANE, -56)
+            yield Person("Alice", -4, 6, "run", "shocked", scale=1.2, is_flipped=True, motion="shake")
+            yield Sign("That’s my seat!", 4, -134, "speech")
         case "paper":
-            yield Shape("M-44 8l10-22h72l8 22z", "white", _ALICE)
-            yield Shape("M-26-8h44M-28-2h30M-30 4h50", "stone", _ALICE, width=2)
-            yield Person("Alice", _ALICE, 0, "shrug", "shocked", motion="shake")
-            yield Sign("But I have a receipt!", -30, -122, "speech")
+            yield Person("Alice", 0, 6, "shrug", "shocked", scale=1.2, motion="shake")
+            yield Sign("But I have a receipt!", 0, -136, "speech")
         case "twice":
             yield Prop(_SHADES, _HOTEL + 31, -42, 42)
-            yield Shape("M-28-150h60v130q0 26-30 26h-60q30 0 30-26z", "white", _ALICE, motion="sway")
-            yield Shape("".join(f"M-18 {y}h40" for y in range(-136, -10, 14)), "stone", _ALICE, width=3)
-            yield Sign("$1,800", _ALICE, -70, "bad", 24, turn=-10, motion="shake")
-            yield Prop(_MONEY, _AGENT, -104, 58, motion="sway")
+            yield Person("Alice", -160, 6, "shrug", "shocked", scale=1.45)
+            yield Shape("M-40-160h80v140q0 26-30 26h-80q30 0 30-26z", "white", -6, motion="sway")
+            yield Sign("#1: $900", -6, -122, size=15)
+            yield Sign("#2: $900", -6, -90, size=15)
+            yield Sign("$1,800", -6, -34, "bad", 26, turn=-10, motion="shake")
         case "forever":
-            yield from (Prop(_COBWEB, _HOTEL + 38 * side, -62, 62, is_flipped=side > 0) for side in (-1, 1))
-            yield Person("Alice", _ALICE, 6, "shrug", "suspicious", scale=0.95)
-            yield Sign("No idea", _AGENT, -100, "speech")
-            yield Sign("40 years later", _HOTEL - 10, -144, "wait", turn=-4)
+            yield from (Prop(_COBWEB, _HOTEL + 44 * side, -40, 46, is_flipped=side > 0) for side in (-1, 1))
+            yield Person("Alice", -160, 6, "shrug", "suspicious", scale=1.4)
+            yield from _agent(Agent(thought="No idea"))
+            yield Sign("40 years later", _HOTEL, -144, turn=-4)
