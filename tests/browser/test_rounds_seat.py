@@ -6,8 +6,9 @@ from distlib.browser._board.changes.puzzles import CHANGES
 NAME = "a promise in memory"
 BOB_ASKS, ANN_BOOKS = "deliver q>a1 Prepare", "deliver p>a1 Accept"
 BOB_BOOKS = ("deliver a1>q Promise", "deliver q>a1 Accept")
-CRASH = ("crash a1", "start a1", "deliver a1>q _Question")
-ANSWER, SIGNATURE = "deliver q>a1 Reminder", "deliver q>a1 _Signature"
+RESTART = ("crash a1", "start a1")
+CRASH = (*RESTART, "deliver a1>q _Question")
+ANSWER = "deliver q>a1 Reminder"
 
 
 def scene_after(*keys, change=1):
@@ -16,25 +17,19 @@ def scene_after(*keys, change=1):
 
 
 def test_a_slip_in_flight_no_longer_lets_ann_in():
-    scene = scene_after(ANSWER)
-    assert "keeping Ann out" in str(scene["nodes"])
+    scene = scene_after(BOB_ASKS, *RESTART, ANN_BOOKS, *BOB_BOOKS)
+    assert "last sale: Bob" in str(scene["nodes"])
+    assert not scene["won"]
 
 
-def test_the_last_round_starts_after_the_crash_with_the_promise_only_on_disk():
-    scene = scene_after()
-    assert {letter["text"] for letter in scene["flying"]} == {"Book for Ann", "Hold slip", "I have no slip"}
-    assert "no promise" in str(scene["nodes"])
-    assert str(scene["nodes"]).count("promise to Bob") == 1
+def test_a_crash_before_the_promise_shuts_out_both_fans_in_either_order():
+    for first, second in ((ANN_BOOKS, BOB_ASKS), (BOB_ASKS, ANN_BOOKS)):
+        assert not scene_after(*RESTART, first)["won"]
+        assert scene_after(*RESTART, first, second)["won"]["harm"] == "The cat gets the seat"
 
 
-def test_a_signature_that_follows_the_answer_leaves_the_promise_in_memory():
-    scene = scene_after(BOB_BOOKS[0], ANSWER, SIGNATURE)
-    assert "keeping Ann out" in str(scene["nodes"])
-
-
-def test_bob_is_refused_if_his_signature_overtakes_his_answer():
-    slip, booking = BOB_BOOKS
-    assert scene_after(slip, SIGNATURE, ANSWER, ANN_BOOKS, booking)["won"]["harm"] == "Signed, sealed, refused"
+def test_bob_is_not_shut_out_for_good_while_his_slip_is_in_flight():
+    assert not scene_after(BOB_ASKS, *RESTART, ANN_BOOKS, BOB_ASKS)["won"]
 
 
 def test_asking_bob_fails_only_if_his_slip_is_still_in_flight():

@@ -9,11 +9,11 @@ from typing import Any, Self
 from distlib.browser._board.changes.change import Change
 from distlib.browser._board.display import Entry, Happening, Label, Stake
 from distlib.browser._board.displays.seat import Seat
-from distlib.browser._board.tableaux.seat import KEEP_ANN_OUT, BobIs, Office
+from distlib.browser._board.tableaux.seat import BobIs, Office
 from distlib.consistency.paxos.mistakes import UnsavedPromiseAcceptor
-from distlib.consistency.paxos.protocol import Promise, Proposal, Proposer
+from distlib.consistency.paxos.protocol import Accept, Prepare, Promise, Proposer
 from distlib.consistency.paxos.runs import synod
-from distlib.node import Message, Save, Send, Step, World
+from distlib.node import Message, Send, Step, World
 from distlib.runtimes.trace import Kind
 
 FREE = (0, "")
@@ -21,7 +21,7 @@ BOBS_BALLOT = 2
 
 
 @dataclass(frozen=True)
-class _CheckingOffice(UnsavedPromiseAcceptor):
+class CheckingOffice(UnsavedPromiseAcceptor):
     """An acceptor that never replaces the value that it has saved."""
 
     has_refused_slip: bool = False
@@ -34,7 +34,7 @@ class _CheckingOffice(UnsavedPromiseAcceptor):
 
 def slip_is_honoured(world: World) -> bool:
     """The box office never refuses a booking that comes with a slip."""
-    return not any(office.has_refused_slip for office in world.of(_CheckingOffice))
+    return not any(office.has_refused_slip for office in world.of(CheckingOffice))
 
 
 @dataclass(frozen=True)
@@ -50,7 +50,7 @@ class Reminder(Message):
 
 
 @dataclass(frozen=True)
-class _AskingOffice(_CheckingOffice):
+class _AskingOffice(CheckingOffice):
     """An acceptor that recovers its promise from Bob, and serves no request until he replies."""
 
     is_closed: bool = False
@@ -64,7 +64,7 @@ class _AskingOffice(_CheckingOffice):
         return replace(self, promised=message.ballot, is_closed=False) if self.is_closed else self, ()
 
 
-class RemindingApp(Proposer):
+class _RemindingApp(Proposer):
     """A proposer that tells a restarted acceptor which promise it holds."""
 
     def on_message(self, source: str, message: Message) -> Step[Self]:
@@ -74,57 +74,34 @@ class RemindingApp(Proposer):
 
 
 @dataclass(frozen=True)
-class _Signature(Message):
-    """A proposer's acknowledgement of a promise."""
+class _WaryOffice(CheckingOffice):
+    """An acceptor that assumes after a crash that it has already made its promise to Bob."""
 
-
-@dataclass(frozen=True)
-class SavingOffice(_AskingOffice):
-    """An acceptor that keeps its promise on disk until Bob acknowledges it.
-
-    After a crash, it has no promise in memory until Bob replies. A promise on disk then overrides his answer.
-    """
-
-    is_on_disk: bool = False
+    is_wary: bool = False
+    turned_away: frozenset[str] = frozenset()
 
     def on_start(self, saved: Any) -> Step[Any]:
-        node, question = super().on_start(saved)
-        return replace(node, promised=node.accepted[0]), question
-
-    def on_prepare(self, proposer: str, ballot: int) -> Step[Self]:
-        node, reply = super().on_prepare(proposer, ballot)
-        if not reply or self.accepted != FREE:
-            return node, reply
-        node = replace(node, is_on_disk=True)
-        return node, (Save(node), *reply)
+        return replace(saved or self, promised=BOBS_BALLOT, is_wary=True), ()
 
     def on_message(self, source: str, message: Message) -> Step[Self]:
-        if isinstance(message, _Signature):
-            return self.erase_promise()
-        if isinstance(message, Reminder) and self.is_on_disk:
-            return replace(self, promised=BOBS_BALLOT, is_closed=False), ()
+        has_slip = isinstance(message, Accept) and message.ballot == BOBS_BALLOT
+        if self.is_wary and self.accepted == FREE and not has_slip:
+            return replace(self, turned_away=self.turned_away | {source}), ()
         return super().on_message(source, message)
 
-    def erase_promise(self) -> Step[Self]:
-        """Remove the promise from the disk, but not from memory."""
-        if not self.is_on_disk or self.accepted != FREE:
-            return self, ()
-        node = replace(self, is_on_disk=False)
-        return node, (Save(replace(node, promised=0, is_closed=False)),)
+
+def _slip_exists(world: World) -> bool:
+    return any(message == Promise(BOBS_BALLOT, FREE) for _, _, message in world.in_flight)
 
 
-class SigningApp(RemindingApp):
-    """A proposer that acknowledges the promise of a free seat."""
-
-    def on_promise(self, acceptor: str, ballot: int, accepted: Proposal) -> Step[Self]:
-        node, booking = super().on_promise(acceptor, ballot, accepted)
-        signs = booking and ballot == BOBS_BALLOT and accepted == FREE
-        return node, (Send(acceptor, _Signature()), *booking) if signs else booking
+def _a_fan_has_hope(world: World) -> bool:
+    """The box office never turns both fans away from a free seat, unless Bob can come back with a slip."""
+    return _slip_exists(world) or not any(office.turned_away == {"p", "q"} for office in world.of(_WaryOffice))
 
 
-def _slip_is_sent(office: type[_AskingOffice], app: type[RemindingApp]) -> dict[str, Any]:
+def _slip_is_sent() -> dict[str, Any]:
     """Return a game that starts with Ann's booking and Bob's slip in flight."""
-    nodes: dict[str, Any] = synod(acceptors=1, acceptor=office, proposer=app)
+    nodes: dict[str, Any] = synod(acceptors=1, acceptor=_AskingOffice, proposer=_RemindingApp)
     start = {
         "p": nodes["p"].on_promise("a1", 1, FREE),
         "q": (nodes["q"], ()),
@@ -133,13 +110,10 @@ def _slip_is_sent(office: type[_AskingOffice], app: type[RemindingApp]) -> dict[
     return {"nodes": nodes, "start": start, "always": {"slip is honoured": slip_is_honoured}}
 
 
-def _bob_has_answered() -> dict[str, Any]:
-    """Return a game that starts after the crash, with Bob's slip and his "I have no slip" both in flight."""
-    game = _slip_is_sent(SavingOffice, SigningApp)
-    office, save_and_slip = game["start"]["a1"]
-    restarted, _ = office.on_start(office)
-    start = {**game["start"], "q": game["nodes"]["q"].on_message("a1", _Question()), "a1": (restarted, save_and_slip)}
-    return {**game, "start": start, "crashes": 0}
+def bob_is_asking(office: CheckingOffice, app: type[Proposer] = Proposer) -> dict[str, Any]:
+    """Return a game that starts with Ann's booking and Bob's request for a slip in flight."""
+    nodes: dict[str, Any] = {**synod(acceptors=1, proposer=app), "a1": office}
+    return {"nodes": nodes, "start": {"p": nodes["p"].on_promise("a1", 1, FREE), "a1": (office, ())}}
 
 
 def _has_denied(world: World) -> bool:
@@ -147,7 +121,7 @@ def _has_denied(world: World) -> bool:
     return any(message == Reminder(0) for _, _, message in world.in_flight)
 
 
-class _CheckingSeat(Seat):
+class CheckingSeat(Seat):
     """Shows Bob being turned away with his slip."""
 
     def status(self, name: str, world: World) -> Label:
@@ -170,7 +144,7 @@ class _CheckingSeat(Seat):
         return "" if slip_is_honoured(world) else "Bob is left outside"
 
 
-class _AskingSeat(_CheckingSeat):
+class _AskingSeat(CheckingSeat):
     """Shows the box office's question and Bob's answer."""
 
     goal = "Get Ann seated, and Bob’s slip refused."
@@ -230,53 +204,62 @@ class _AskingSeat(_CheckingSeat):
         return super().explain(step)
 
 
-class SavingSeat(_AskingSeat):
-    """Shows the promise on the disk, and Bob's signature."""
+class _WarySeat(Seat):
+    """Shows a box office that demands a slip from everybody, including a fan who has come to ask for one."""
 
-    def disk(self, name: str, saved: Any) -> str:
-        return super().disk(name, saved) or ("promise to Bob" if name == "a1" and saved and saved.is_on_disk else "")
+    goal = "Get both fans turned away for good."
+
+    def status(self, name: str, world: World) -> Label:
+        if name == "a1" and self.office(world).wants_slips:
+            return Label("slip holders only", "wait")
+        if self._is_shut_out(name, world):
+            return Label("turned away", "bad")
+        return super().status(name, world)
+
+    def _is_shut_out(self, name: str, world: World) -> bool:
+        return not _slip_exists(world) and any(name in office.turned_away for office in world.of(_WaryOffice))
+
+    def memory(self, name: str, node: Any, changing: Sequence[str]) -> Sequence[tuple[str, str]] | None:
+        if name == "a1" and node.is_wary and node.accepted == FREE:
+            return [("", "did I promise?")]
+        return super().memory(name, node, changing)
 
     def office(self, world: World) -> Office:
-        office = super().office(world)
-        if office.on_disk or not getattr(world.saved["a1"], "is_on_disk", False):
-            return office
-        return office._replace(on_disk=KEEP_ANN_OUT, has_forgotten=False)
-
-    def message(self, message: Any) -> Label:
-        return Label("Signature") if isinstance(message, _Signature) else super().message(message)
-
-
-class _SignedSeat(SavingSeat):
-    """Shows Bob being turned away with a slip that he has signed for."""
-
-    goal = "Let Bob sign, then get him turned away."
-
-    def harm(self, world: World) -> str:
-        return super().harm(world) and "Signed, sealed, refused"
-
-    def stake(self, world: World) -> Stake:
-        return Stake("Bob’s own signature let Ann in.", "bad") if self.harm(world) else super().stake(world)
+        is_wary = any(office.is_wary and office.accepted == FREE for office in world.of(_WaryOffice))
+        return super().office(world)._replace(wants_slips=is_wary)
 
     def bob(self, world: World) -> BobIs:
-        return "stamped" if self.harm(world) else super().bob(world)
+        if self.harm(world):
+            return "upstaged"
+        return "denying" if self._is_shut_out("q", world) else super().bob(world)
+
+    def harm(self, world: World) -> str:
+        return "" if _a_fan_has_hope(world) else "The cat gets the seat"
+
+    def stake(self, world: World) -> Stake:
+        return Stake("Nobody can ever buy the seat.", "bad") if self.harm(world) else super().stake(world)
+
+    def warning(self, world: World) -> str:
+        for fan, other in ("pq", "qp"):
+            if self._is_shut_out(fan, world):
+                return f"{self.name(fan)} is turned away. {self.name(other)} is still hoping."
+        return ""
+
+    def dead_end(self, world: World) -> str:
+        if world.saved["a1"]:
+            return "The seat is sold, so one fan will see the show."
+        return "A slip has been issued. If a copy ever reaches Bob, he can book the seat."
 
     def explain(self, step: Happening) -> str:
-        saved: Any = step.before.saved["a1"]
-        is_on_disk = saved.is_on_disk and saved.accepted == FREE
-        if self.harm(step.after):
-            return "“Lovely signature, sir, but you told us that you had no slip.”"
-        match step.subject:
-            case _Signature() if is_on_disk:
-                return "Bob has his slip and can speak for himself, so the office erases the promise from its disk."
-            case _Signature():
-                return "There’s no promise on the disk to erase."
-            case Reminder(0) if not step.is_ignored:
-                if is_on_disk:
-                    return "Your old trick fails: the office finds the promise on disk and keeps Ann out."
-                return "There’s no promise on disk, so the office takes Bob’s word for it."
-            case Promise() if not step.is_ignored:
-                return "Bob signs for his slip with a flourish, and sends his booking."
-        return super().explain(step)
+        if not self.office(step.after).wants_slips or step.name != "a1":
+            return super().explain(step)
+        if step.kind is Kind.START:
+            return "Did it promise Bob the seat? It can’t remember, so it assumes that it did."
+        if isinstance(step.subject, Prepare):
+            return "“You’d like a slip, sir? Certainly. May I see your slip?”"
+        if _slip_exists(step.after):
+            return "Ann has no slip, so the promise to Bob is kept. Your old trick has failed."
+        return "“Sorry, madam. We may have promised that seat to a gentleman.”"
 
 
 CHANGES: dict[str, tuple[Change, ...]] = {
@@ -289,27 +272,28 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             rule="The box office now checks its disk before every sale. After a crash, it asks Bob if he has a slip.",
             hint="Bob always tells the truth. What does he know, and when does he learn it?",
             why=(
-                "Bob truthfully said “I have no slip”, because his was in flight. Checking the disk prevented a "
-                "second sale, but accepting Ann’s booking broke the promise to Bob."
+                "You delayed Bob’s slip, so he truthfully said that he had none, and the box office sold Ann the seat. "
+                "A promise counts from the moment it’s sent, which is why a Paxos server can’t rely on being reminded."
             ),
-            so_far="The box office has promised Bob that it will refuse Ann’s booking when it arrives.",
+            so_far="The box office has sent Bob a hold slip, which is its promise to refuse Ann’s booking.",
             display=_AskingSeat(),
-            arguments=_slip_is_sent(_AskingOffice, RemindingApp),
+            arguments=_slip_is_sent(),
         ),
         Change(
-            title="Make Bob sign for it",
-            boast="Slip in the post? The disk knows. Slip delivered? Bob knows. No gaps!",
-            last_word="Nobody lied this time either. I’m starting to dislike honest people.",
+            title="Assume the worst",
+            boast="When in doubt, say no. I’ll never break a promise again!",
+            last_word="No broken promises, and no complaints from the cat.",
             star=0,
-            rule="The promise stays on disk until Bob signs for his slip. The disk overrides Bob’s reply.",
-            so_far="A crash has wiped the office’s memory again. It has asked Bob, whose reply is on its way.",
-            hint="Bob’s answer is true when he sends it. Must it still be true when it arrives?",
+            rule="After a crash, the box office plays it safe: it serves only customers who show a hold slip.",
+            so_far="Ann’s booking and Bob’s request for a slip are in flight. Promises still aren’t saved to disk.",
+            hint="So far, you’ve crashed the box office after it made a promise. What if there’s nothing to forget?",
             why=(
-                "Bob’s signature overtook his “I have no slip”. The box office erased the promise from its disk, and "
-                "then believed an answer that was stale: true when sent, but false on arrival."
+                "You crashed the box office before it issued a slip, so it’s guarding a promise that it never made. "
+                "It has safety (no wrong sale) without liveness (a sale in the end). Paxos saves its promises, so it "
+                "needn’t guess."
             ),
-            display=_SignedSeat(),
-            arguments=_bob_has_answered(),
+            display=_WarySeat(),
+            arguments={**bob_is_asking(_WaryOffice()), "always": {"a fan has hope": _a_fan_has_hope}},
         ),
     ),
 }

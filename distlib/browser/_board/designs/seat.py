@@ -3,67 +3,92 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, replace
-from typing import Any, Self
+from typing import Any, ClassVar, Self
 
 from distlib.browser._board.changes.script import Move
 from distlib.browser._board.changes.seat import (
     BOBS_BALLOT,
     FREE,
-    Reminder,
-    RemindingApp,
-    SavingOffice,
-    SavingSeat,
-    SigningApp,
+    CheckingOffice,
+    CheckingSeat,
+    bob_is_asking,
     slip_is_honoured,
 )
 from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option, Panel
-from distlib.browser._board.display import Happening
-from distlib.consistency.paxos.protocol import Promise
+from distlib.browser._board.display import Happening, Label
+from distlib.consistency.paxos.protocol import Promise, Proposer
 from distlib.consistency.paxos.reasons import agreement, chosen_values
-from distlib.consistency.paxos.runs import synod
-from distlib.node import Message, Send, Step
+from distlib.node import Message, Save, Send, SetTimer, Step
+
+_EXPIRY = SetTimer("expiry", (600, 600))
 
 
 @dataclass(frozen=True)
-class _Office(SavingOffice):
-    """An acceptor whose `save` and `erase` are the keys of the chosen options."""
+class _Cancellation(Message):
+    """An acceptor's notice that it has withdrawn its promise."""
+
+
+@dataclass(frozen=True)
+class _App(Proposer):
+    """A proposer that gives up when it hears that its promise has been withdrawn."""
+
+    has_given_up: bool = False
+
+    def on_message(self, source: str, message: Message) -> Step[Self]:
+        if self.has_given_up or isinstance(message, _Cancellation):
+            return replace(self, has_given_up=True), ()
+        return super().on_message(source, message)
+
+
+@dataclass(frozen=True)
+class _Office(CheckingOffice):
+    """An acceptor whose `save` and `erase` are the keys of the chosen options. It answers a repeated request again."""
 
     save: str = "before"
     erase: str = "sold"
 
+    def on_start(self, saved: Any) -> Step[Any]:
+        node = saved or self
+        return node, node.expiry()
+
+    def expiry(self) -> tuple[SetTimer, ...]:
+        """Return the timer that will erase the promise, if there is to be one."""
+        return (_EXPIRY,) if self.erase != "sold" and self.promised and self.accepted == FREE else ()
+
     def on_prepare(self, proposer: str, ballot: int) -> Step[Self]:
-        node, effects = super().on_prepare(proposer, ballot)
-        return node, effects if self.save == "before" else (*reversed(effects),)
+        if ballot < self.promised:
+            return self, ()
+        node = replace(self, promised=ballot)
+        save, slip = Save(node), Send(proposer, Promise(ballot, self.accepted))
+        return node, (save, slip, *node.expiry()) if self.save == "before" else (slip, save, *node.expiry())
 
-    def on_message(self, source: str, message: Message) -> Step[Self]:
-        if message == Reminder(0) and self.is_closed and self.is_on_disk and self.accepted == FREE:
-            if self.erase == "denied":
-                return replace(self, is_closed=False).erase_promise()
-            if self.erase == "sold":
-                node, _ = super().on_message(source, message)
-                return node, (Send(source, Promise(BOBS_BALLOT, FREE)),)
-        return super().on_message(source, message)
+    def on_timer(self, name: str) -> Step[Self]:
+        if self.accepted != FREE:
+            return self, ()
+        node = replace(self, promised=0)
+        return node, (Send("q", _Cancellation()), Save(node)) if self.erase == "warned" else (Save(node),)
 
 
-class _ScriptedSeat(SavingSeat):
-    """Explains no steps, because every step that is shown has a scripted note."""
+class _ScriptedSeat(CheckingSeat):
+    """Shows the promise on disk. It explains no steps, because every step that is shown has a scripted note."""
 
     triumph = "One seat, one ticket"
+    timers: ClassVar = {"timeout": "Retry", "expiry": "Stop waiting"}
+
+    def disk(self, name: str, saved: Any) -> str:
+        has_promise = name == "a1" and saved and saved.promised == BOBS_BALLOT
+        return super().disk(name, saved) or ("promise to Bob" if has_promise else "")
+
+    def message(self, message: Any) -> Label:
+        return Label("Don’t book!", "bad") if isinstance(message, _Cancellation) else super().message(message)
 
     def explain(self, step: Happening) -> str:
         return ""
 
 
-_REQUEST, _SLIP, _ANSWER = "deliver q>a1 Prepare", "deliver a1>q Promise", "deliver q>a1 Reminder"
+_REQUEST, _SLIP = "deliver q>a1 Prepare", "deliver a1>q Promise"
 _ANNS_BOOKING, _BOBS_BOOKING = "deliver p>a1 Accept", "deliver q>a1 Accept"
-_NO_SLIP = Move("deliver a1>q _Question", "Bob’s slip is still in flight, so he says that he has none.")
-_CRASH = (
-    Move(_REQUEST),
-    Move("crash a1", "The engineer pulls the plug, but the promise is on disk."),
-    Move("start a1", "The box office restarts, and asks Bob if he has a slip."),
-    _NO_SLIP,
-)
-_BOB_BOOKS = Move(_SLIP, "Now Bob gets his slip, and sends his booking.")
+_BOB_BOOKS = Move(_SLIP, "Bob gets his slip and books immediately, but the engineer delays the booking.")
 _ANN_WINS = (
     Move(_ANNS_BOOKING, "Nothing keeps Ann out, so she gets the seat."),
     Move(_BOBS_BOOKING, "The seat is sold, so Bob is turned away, slip and all."),
@@ -73,56 +98,54 @@ _ENDINGS: dict[str, dict[str, Any]] = {
     "after": {
         "script": (
             Move(_REQUEST, "The slip leaves, and the engineer pulls the plug before the promise is saved.", 1),
-            Move("start a1", "The disk is empty, so everything depends on Bob’s answer."),
-            _NO_SLIP,
-            Move(_ANSWER, "The box office believes him, and reopens to both fans."),
+            Move("start a1", "The disk is empty, so the box office reopens to both fans."),
             _BOB_BOOKS,
             *_ANN_WINS,
         ),
         "why": (
-            "A crash can come after the slip has left, but before the promise is saved. While the slip is in flight, "
-            "neither the disk nor Bob knows about it."
+            "A crash can come after the slip has left, but before the promise is saved. The box office then restarts "
+            "with an empty disk, and sells Bob’s seat to Ann."
         ),
         "last_word": "You left me one millisecond. I didn’t need all of it.",
     },
-    "signed": {
+    "expired": {
         "script": (
-            *_CRASH,
-            Move(_SLIP, "Now Bob gets his slip, signs for it and sends his booking."),
-            Move("deliver q>a1 _Signature", "His signature overtakes “I have no slip”, and the promise is erased."),
-            Move(_ANSWER, "The disk is empty, so the box office believes the stale answer."),
-            *_ANN_WINS,
-        ),
-        "why": (
-            "Once the promise is erased, the box office has only Bob’s word. His signature can overtake an older "
-            "“I have no slip”, which then lets Ann in."
-        ),
-        "last_word": "That’s my design! I’d know that hole anywhere.",
-    },
-    "denied": {
-        "script": (
-            *_CRASH,
-            Move(_ANSWER, "The box office believes him, and erases the promise."),
+            Move(_REQUEST),
             _BOB_BOOKS,
+            Move("timer a1", "Ten minutes pass without a word from Bob, so the box office erases its promise."),
             *_ANN_WINS,
         ),
         "why": (
-            "Bob can’t tell a slip that was never sent from one that’s still in flight. His “I have no slip” can "
-            "erase a promise that he’s about to receive."
+            "Bob books within seconds, but the network can delay his booking for eleven minutes. A timeout can’t "
+            "tell a fan who has gone home from one whose booking is still in flight."
         ),
-        "last_word": "You had it in writing, and you went with the gossip.",
+        "last_word": "Make it an hour if you like. I’ve brought sandwiches.",
+    },
+    "warned": {
+        "script": (
+            Move(_REQUEST),
+            _BOB_BOOKS,
+            Move("timer a1", "The box office sends “Don’t book!” and erases its promise. But Bob has already booked."),
+            *_ANN_WINS,
+        ),
+        "why": (
+            "The warning can cross Bob’s booking in the network. By then he has already relied on the promise, so "
+            "it’s too late for the box office to take it back."
+        ),
+        "last_word": "A very polite warning. He can read it on the bus home.",
     },
     "sold": {
         "script": (
-            *_CRASH,
+            Move(_REQUEST),
             _BOB_BOOKS,
-            Move(_ANSWER, "The stale answer arrives, but the promise is on disk, so the box office resends the slip."),
+            Move("crash a1", "The engineer pulls the plug, but the promise is on disk."),
+            Move("start a1", "The box office reads its disk, so it needn’t ask Bob or guess."),
             Move(_ANNS_BOOKING, "The box office keeps its promise and turns Ann away."),
-            Move(_BOBS_BOOKING, "Bob gets the seat. Only now does the sale replace the promise on disk."),
+            Move(_BOBS_BOOKING, "Bob’s booking arrives at last, and the seat is still waiting for him."),
         ),
         "why": (
-            "The promise is saved before the slip leaves and kept until the seat is sold, so no crash or stale "
-            "answer can erase it. Save a promise before you send it, and keep it as long as anyone may rely on it."
+            "You saved the promise before sending it and never let it expire, so no crash or delay can break it. "
+            "Paxos does the same, but in case Bob vanishes, it lets Ann ask for a newer slip that outranks his."
         ),
         "last_word": "So a promise only counts if it’s in writing. My lawyer did mention that.",
     },
@@ -130,19 +153,15 @@ _ENDINGS: dict[str, dict[str, Any]] = {
 """Each attack and its explanation, keyed by the option that determines the verdict."""
 
 
-def _game(office: _Office) -> dict[str, Any]:
-    """Return the arguments for a game that starts with Ann's booking and Bob's request for a slip in flight."""
-    app = SigningApp if office.erase == "signed" else RemindingApp
-    nodes: dict[str, Any] = {**synod(acceptors=1, proposer=app), "a1": office}
-    start = {"p": nodes["p"].on_promise("a1", 1, FREE), "a1": (office, ())}
-    return {"nodes": nodes, "start": start, "always": {"agreement": agreement, "slip is honoured": slip_is_honoured}}
-
-
 def _draft(save: str, erase: str) -> Draft:
     saves_first = save == "before"
     return Draft(
         display=_ScriptedSeat(),
-        arguments=_game(_Office(save=save, erase=erase)),
+        arguments={
+            **bob_is_asking(_Office(save=save, erase=erase), _App),
+            "timers": {"p": 0, "q": 0, "a1": 1},
+            "always": {"agreement": agreement, "slip is honoured": slip_is_honoured},
+        },
         so_far="The promise is on disk, and Bob’s slip is on its way." if saves_first else "Bob is asking for a slip.",
         **_ENDINGS[erase if saves_first else save],
     )
@@ -153,9 +172,9 @@ _SAVES = (
     Option("before", "Save, then send the slip", "Bob waits until the promise is on disk.", "disk"),
 )
 _ERASURES = (
-    Option("denied", "Erase if Bob has no slip", "Take his word for it, and let Ann book.", "person"),
-    Option("sold", "Erase once Bob has booked", "If he says he has no slip, he gets another.", "ticket"),
-    Option("signed", "Erase when Bob signs", "From then on, he can remind the box office.", "page"),
+    Option("expired", "Erase after ten minutes", "Bob needs only seconds to book.", "timer"),
+    Option("sold", "Erase only when Bob books", "The seat may stay empty all night.", "ticket"),
+    Option("warned", "Warn Bob, then erase", "If he’s slow, tell him not to use his slip.", "person"),
 )
 _PROMISE = (
     Panel("bob/happy chair", "Bob asks: “Hold the last seat for me?”"),
@@ -163,15 +182,15 @@ _PROMISE = (
     Panel("usher/silly electric-plug", "Any moment now, the usher may trip over the plug."),
 )
 _DOUBT = (
-    Panel("@a1 floppy-disk", "After a crash, the disk says “promise to Bob”."),
-    Panel("bob/worried -memo", "Did the slip ever leave? Bob says he has none."),
+    Panel("@a1 floppy-disk", "The disk says “promise to Bob”."),
+    Panel("chair cat", "No booking from Bob yet. The cat is eyeing the seat."),
     Panel("ann/suspicious money-bag", "Ann is at the window, waving her money."),
 )
 
 BLUEPRINTS = {
     "a promise in memory": Blueprint(
         goal="Never refuse Bob’s slip.",
-        premise="The box office can crash at any moment. It then asks Bob if he has a slip, and checks its disk.",
+        premise="The box office will now save its promise to disk. It can still crash at any moment.",
         decisions=(
             Decision("save", "When is the promise saved?", _SAVES, _PROMISE),
             Decision("erase", "When is the promise erased?", _ERASURES, _DOUBT),

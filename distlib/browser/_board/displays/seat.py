@@ -45,8 +45,8 @@ class Seat(Story):
     title = "A promise in memory"
     story = (
         "Ann and Bob both want the last seat, and Bob, who is in the fan club, can ask for a hold slip. The box office "
-        "saves every sale to disk before confirming it. The slip is a promise to refuse Ann’s booking, "
-        "so the office accepts Bob’s booking without checking."
+        "saves every sale to disk before confirming it. A hold slip promises that Ann will be refused, "
+        "so the office accepts a booking with a slip without checking."
     )
     goal = "Sell the seat to both Ann and Bob."
     prelude = ("deliver p>a1 Prepare", "deliver a1>p Promise")
@@ -74,8 +74,8 @@ class Seat(Story):
     )
     hint = "Suppose that Bob has his hold slip. What keeps Ann’s booking out, and for how long?"
     why = (
-        "Your crash erased the promise to keep Ann out, so the box office sold her the seat while Bob’s slip was "
-        "still good. A server must save what it has promised, as well as what it has done."
+        "Your crash erased the promise to keep Ann out, so she got the seat while Bob’s slip was still good. "
+        "Servers make such promises in Paxos, a protocol for agreeing on one value, and must save them to disk."
     )
     top = ("p", "q")
     acted_out = ("p", "q", "a1")
@@ -145,7 +145,6 @@ class Seat(Story):
             is_closed=False,
             has_promise=node is not None and node.promised > 1 and not buyer,
             has_forgotten=_is_forgotten(world) and not buyer,
-            on_disk=f"Sold to {_OWNERS[buyer]}" if buyer else "",
         )
 
     def bob(self, world: World) -> BobIs:

@@ -1,4 +1,4 @@
-"""The theatre: a singer, the last seat, a velvet rope that stands for the promise, and the box office."""
+"""The theatre: the last seat, a velvet rope that stands for the promise, and the box office."""
 
 from __future__ import annotations
 
@@ -8,147 +8,144 @@ from typing import Literal, NamedTuple, TypeAlias
 from distlib.browser._board.tableaux.pieces import Mood, Person, Piece, Prop, Shape, Sign, box, disc, picture
 
 AnnIs: TypeAlias = Literal["queuing", "kept out", "sneaking in", "seated", "too late"]
-BobIs: TypeAlias = Literal["queuing", "denying", "holding a slip", "giving way", "seated", "refused", "stamped"]
+BobIs: TypeAlias = Literal["queuing", "denying", "holding a slip", "giving way", "seated", "refused", "upstaged"]
 
-KEEP_ANN_OUT = "Keep Ann out!"
-
-_MICROPHONE, _NOTES, _POPCORN = picture("microphone"), picture("musical-notes"), picture("popcorn")
 _SLIP, _TICKET, _MONEY = picture("memo"), picture("admission-tickets"), picture("dollar-banknote")
-_DISK, _PLUG, _PEN = picture("floppy-disk"), picture("electric-plug"), picture("fountain-pen")
-_RAIN, _BOUQUET, _CRUNCH = picture("cloud-with-rain"), picture("bouquet"), picture("collision")
-_STAGE, _SEAT, _ROPE, _QUEUE, _BOOTH, _STREET = -210, -118, -66, 22, 112, 205
-_COLLAPSED_SEAT = -76
+_PLUG, _POPCORN, _CAT = picture("electric-plug"), picture("popcorn"), picture("cat")
+_RAIN, _BOUQUET = picture("cloud-with-rain"), picture("bouquet")
+_QUEUE, _SEAT, _BOOTH, _STREET = -192, -72, 68, 190
+_TALL = 1.2
 _AWNING = "".join(box(x, -112, 16, 20, 6) for x in (-48, -16, 16, 48))
 
 
 class Office(NamedTuple):
-    """Whether the box office is running and open, whether it remembers its promise, and what its disk says."""
+    """Whether the box office is running and open, whether it remembers its promise, and whether it demands slips."""
 
     is_up: bool
     is_closed: bool
     has_promise: bool
     has_forgotten: bool
-    on_disk: str
+    wants_slips: bool = False
 
 
 def last_seat(ann: AnnIs, bob: BobIs, office: Office) -> Iterator[Piece]:
-    """Yield the theatre, from the stage on the left to the street on the right."""
-    is_shared, is_refused = ann == bob == "seated", bob in ("refused", "stamped")
-    yield from _singer(has_audience="seated" in (ann, bob), is_shared=is_shared)
-    yield from _booth(office, is_shared=is_shared, is_refused=is_refused)
-    if not is_shared:
-        yield from _rope(is_up=office.has_promise)
-    yield from _seat(is_shared=is_shared)
-    yield from _ann(ann, is_shared=is_shared)
-    yield from _bob(bob, is_shared=is_shared)
-    if "seated" not in (ann, bob):
-        yield Sign("Last seat", _SEAT, -98, "lamps")
-
-
-def _singer(*, has_audience: bool, is_shared: bool) -> Iterator[Piece]:
-    yield Shape(box(0, 4, 76, 38), "wood", _STAGE)
-    yield Shape("".join(disc(x, -22, 5) for x in (-24, -8, 8, 24)), "gold", _STAGE)
-    mood: Mood = "shocked" if is_shared else "happy" if has_audience else "calm"
-    yield Person("Alice", _STAGE - 2, -33, "phone" if has_audience else "carry", mood, _MICROPHONE, 0.85)
-    if has_audience and not is_shared:
-        yield Prop(_NOTES, _STAGE + 42, -122, 42, motion="sway")
-
-
-def _seat(*, is_shared: bool) -> Iterator[Piece]:
-    x, tilt = (_COLLAPSED_SEAT, -7) if is_shared else (_SEAT, 0)
-    yield Shape("M-28-14V2M28-14V2", "black", x, width=7, turn=tilt)
-    yield Shape(box(0, -12, 72, 82, 22), "gold", x, turn=tilt)
-    yield Shape(box(0, -16, 62, 73, 18), "red", x, turn=tilt)
-    yield Shape("".join(disc(across, up, 2.5) for across in (-13, 13) for up in (-70, -52)), "gold", x, turn=tilt)
-    yield Shape(box(0, -12, 66, 20, 8), "pink", x, turn=tilt)
-    yield Shape(box(-36, -10, 13, 38, 6) + box(36, -10, 13, 38, 6), "wood", x, turn=tilt)
-
-
-def _rope(*, is_up: bool) -> Iterator[Piece]:
-    yield Shape("M0 2v-58M56 2v-58M-8 3h16M48 3h16", "gold", _ROPE, width=6)
-    yield Shape(disc(0, -60, 6.5) + disc(56, -60, 6.5), "gold", _ROPE)
-    yield Shape("M0 0q28 30 56 0", "purple", _ROPE, -52, 9, turn=0 if is_up else 74)
-    if is_up:
-        yield Shape(disc(28, -34, 16), "red", _ROPE, motion="bounce")
-        yield Shape("M19-34h18", "white", _ROPE, width=6, motion="bounce")
-
-
-def _booth(office: Office, *, is_shared: bool, is_refused: bool) -> Iterator[Piece]:
-    yield Shape(box(0, 4, 100, 124), "purple", _BOOTH)
-    yield Shape(box(0, -48, 82, 64), "sand" if office.is_up else "black", _BOOTH)
-    if office.is_up:
-        is_puzzled = office.has_forgotten or office.is_closed
-        mood: Mood = "smug" if office.has_promise else "silly" if is_puzzled else "calm"
-        if is_shared or is_refused:
-            mood = "sheepish"
-        yield Person(
-            "Usher", _BOOTH, -10, "point" if office.has_promise else "shrug", mood, scale=0.88, is_flipped=True
-        )
+    """Yield the theatre. An ending leaves out whatever isn't part of its gag."""
+    if ann == bob == "seated":
+        yield from _shared_seat()
+    elif bob == "refused":
+        yield from _out_in_the_rain()
+    elif bob == "upstaged":
+        yield from _cat_in_the_seat()
     else:
-        yield Shape(disc(-9, -80, 7, 9) + disc(9, -80, 7, 9), "white", _BOOTH)
-        yield Shape(disc(-7, -79, 3) + disc(11, -79, 3), "black", _BOOTH, motion="shake")
-    if office.is_closed:
-        yield Shape("".join(f"M{x} -110v60" for x in (-32, -16, 16, 32)), "slate", _BOOTH, width=4)
-    yield Shape(box(0, 4, 100, 52), "purple", _BOOTH)
-    yield Shape(box(0, -44, 110, 8), "wood", _BOOTH)
-    yield Shape(box(0, -112, 112, 20, 6), "white", _BOOTH)
-    yield Shape(_AWNING, "red", _BOOTH)
-    yield Prop(_DISK, _BOOTH, -12 if office.on_disk else -4, 32)
-    if office.on_disk:
-        yield Sign(office.on_disk, _BOOTH, 6, "wait", 14, key="on disk", motion="bounce")
+        seat = _SEAT - 50 if ann == "seated" else _SEAT
+        yield from _booth(office, _BOOTH - 24 if ann == "seated" else _BOOTH)
+        yield from _seat(seat)
+        if office.has_promise:
+            yield from _rope(seat)
+        yield from _ann(ann, seat)
+        yield from _bob(bob)
+        if "seated" not in (ann, bob):
+            yield Sign("Last seat", seat, -122, "lamps")
+
+
+def _shared_seat() -> Iterator[Piece]:
+    yield from _seat(-90, tilt=-7)
+    yield Person("Ann", -122, -22, "cheer", "shocked", _TICKET, 1.3, turn=80, motion="shake")
+    yield Person("Bob", -92, -24, "sit", "happy", _TICKET, 1.25, turn=-5, is_flipped=True)
+    yield Sign("Lumpy!", -182, -124, "speech", 18)
+    yield Sign("Mmmph!", 8, -92, "speech", 20)
+    yield Person("Usher", 160, 6, "shrug", "sheepish", scale=1.35, is_flipped=True)
+
+
+def _out_in_the_rain() -> Iterator[Piece]:
+    yield from _seat(-150)
+    yield from _ann("seated", -150)
+    yield Person("Usher", 0, 6, "point", "sheepish", scale=_TALL)
+    yield Sign("Sold out, sir.", 0, -134, "speech", 18)
+    yield Shape(disc(0, 5, 56, 8), "water", 160)
+    yield Person("Bob", 160, 6, "carry", "worried", _SLIP, 1.1, is_flipped=True, motion="shake")
+    yield Prop(_RAIN, 160, -108, 70, motion="sway")
+
+
+def _cat_in_the_seat() -> Iterator[Piece]:
+    yield from _seat(0)
+    yield Prop(_CAT, 0, -32, 84, motion="bounce")
+    yield Sign("Purrrr.", -10, -124, "speech", 22)
+    yield Person("Ann", -165, 6, "carry", "suspicious", _MONEY, 1.35)
+    yield Person("Bob", 165, 6, "shrug", "shocked", scale=1.35, is_flipped=True, motion="shake")
+
+
+def _seat(x: float, tilt: float = 0) -> Iterator[Piece]:
+    yield Shape("M-32-16V2M32-16V2", "black", x, width=8, turn=tilt)
+    yield Shape(box(0, -14, 84, 102, 26), "gold", x, turn=tilt)
+    yield Shape(box(0, -18, 73, 92, 21), "red", x, turn=tilt)
+    yield Shape(box(0, -14, 78, 24, 9), "pink", x, turn=tilt)
+    yield Shape(box(-42, -12, 14, 46, 6) + box(42, -12, 14, 46, 6), "wood", x, turn=tilt)
+
+
+def _rope(x: float) -> Iterator[Piece]:
+    yield Shape("M-52 6v-78M52 6v-78M-59 7h14M45 7h14", "gold", x, width=6)
+    yield Shape("M-52-70q52 36 104 0", "purple", x, width=9, motion="bounce")
+    yield Sign("For Bob", x, -32, "plain", 16, motion="bounce")
+
+
+def _booth(office: Office, x: float) -> Iterator[Piece]:
+    yield Shape(box(0, 4, 100, 124), "purple", x)
+    yield Shape(box(0, -34, 84, 78), "sand" if office.is_up else "black", x)
+    mood, thought = _state_of_mind(office)
+    if office.is_up:
+        yield Person("Usher", x, 2, "stand", mood, is_flipped=True)
+    else:
+        yield Shape(disc(-9, -76, 7, 9) + disc(9, -76, 7, 9), "white", x)
+        yield Shape(disc(-7, -75, 3) + disc(11, -75, 3), "black", x, motion="shake")
+    yield Shape(box(0, 6, 100, 40), "purple", x)
+    yield Shape(box(0, -30, 110, 8), "wood", x)
+    yield Shape(box(0, -112, 112, 20, 6), "white", x)
+    yield Shape(_AWNING, "red", x)
+    yield Sign("Closed" if office.is_closed else "Tickets", x, 1, "bad" if office.is_closed else "plain", 15)
     if not office.is_up:
-        yield Prop(_PLUG, _BOOTH, -128, 42, turn=20, motion="shake")
-    elif office.has_promise:
-        yield Sign(KEEP_ANN_OUT, _BOOTH, -130, "thought", 18, key="in memory", motion="bounce")
-    elif office.is_closed or office.has_forgotten:
-        yield Sign("What does Bob say?" if office.is_closed else "La la la…", _BOOTH, -130, "thought", key="in memory")
+        yield Prop(_PLUG, x, -128, 42, turn=20, motion="shake")
+    elif thought:
+        yield Sign(thought, x, -134, "thought", 17, key="in memory", motion="bounce")
 
 
-def _ann(ann: AnnIs, *, is_shared: bool) -> Iterator[Piece]:
+def _state_of_mind(office: Office) -> tuple[Mood, str]:
+    """Return the usher's mood and thought."""
+    if office.wants_slips:
+        return "suspicious", "Show me a slip!"
+    if office.has_promise:
+        return "smug", "Keep Ann out!"
+    if office.is_closed:
+        return "worried", "Bob will know."
+    return ("silly", "La la la…") if office.has_forgotten else ("calm", "")
+
+
+def _ann(ann: AnnIs, seat: float) -> Iterator[Piece]:
     match ann:
-        case "seated" if is_shared:
-            yield Person("Ann", _COLLAPSED_SEAT - 26, -18, "cheer", "shocked", _TICKET, turn=76, motion="shake")
-            yield Sign("Mmmph!", _COLLAPSED_SEAT + 78, -84, "speech", 20)
         case "seated":
-            yield Person("Ann", _SEAT, 0, "sit", "smug", _POPCORN, is_flipped=True)
+            yield Person("Ann", seat, 0, "sit", "smug", _POPCORN, _TALL)
         case "sneaking in":
-            yield Person("Ann", _QUEUE - 30, 6, "walk", "smug", _MONEY, is_flipped=True)
-            yield Sign("Ooh!", _QUEUE - 30, -110, "speech", key="Ann says")
+            yield Person("Ann", _QUEUE + 10, 6, "walk", "smug", _MONEY, _TALL)
+            yield Sign("Ooh!", _QUEUE + 10, -132, "speech", key="Ann says")
         case "kept out":
-            yield Person("Ann", _QUEUE, 6, "shrug", "suspicious", is_flipped=True, motion="shake")
+            yield Person("Ann", _QUEUE, 6, "stand", "suspicious", scale=_TALL, motion="shake")
         case "too late":
-            yield Person("Ann", _STREET, 6, "walk", "sheepish")
-            yield Sign("Hmph.", _STREET, -110, "speech", key="Ann says")
+            yield Person("Ann", _QUEUE, 6, "walk", "sheepish", scale=_TALL, is_flipped=True)
+            yield Sign("Hmph.", _QUEUE, -132, "speech", key="Ann says")
         case _:
-            yield Person("Ann", _QUEUE, 6, "carry", "happy", _MONEY)
+            yield Person("Ann", _QUEUE, 6, "stand", "happy", scale=_TALL)
 
 
-def _bob(bob: BobIs, *, is_shared: bool) -> Iterator[Piece]:
+def _bob(bob: BobIs) -> Iterator[Piece]:
     match bob:
-        case "seated" if is_shared:
-            yield Prop(_CRUNCH, _COLLAPSED_SEAT - 48, 10, 44, motion="shake")
-            yield Person("Bob", _COLLAPSED_SEAT, -20, "sit", "happy", _TICKET, turn=-5, is_flipped=True)
-            yield Sign("Lumpy seat.", _COLLAPSED_SEAT - 10, -132, "speech")
         case "seated":
-            yield Person("Bob", _SEAT, 0, "sit", "happy", _BOUQUET, is_flipped=True, motion="bounce")
-        case "refused":
-            yield Shape(disc(0, 5, 38, 6), "water", _STREET)
-            yield Person("Bob", _STREET, 6, "hang", "worried", scale=0.95, is_flipped=True, motion="shake")
-            yield Prop(_RAIN, _STREET, -102, 70, motion="sway")
-            yield Shape("M-34-88L0-108L34-88l-3 6L0-99L-31-82z", "white", _STREET, motion="shake")
-        case "stamped":
-            yield Person("Bob", _STREET, 6, "carry", "shocked", _PEN, is_flipped=True, motion="shake")
-            yield Shape(box(0, 0, 104, 138), "white", 0, 4, turn=-5, motion="bounce")
-            yield Shape("M-36-118h72M-36-104h56M-38-16h76", "stone", 0, 4, 4, turn=-5, motion="bounce")
-            yield Shape("M-34-22l6-30q22 2 0 14q26 4-2 16q22-22 24-4t12-6t10 2l20-8", "blue", 0, 4, 4, turn=-5)
-            yield Sign("REFUSED", -2, -62, "bad", 24, turn=-16, motion="shake")
+            yield Person("Bob", _SEAT, 0, "sit", "happy", _BOUQUET, _TALL, motion="bounce")
         case "holding a slip":
-            yield Person("Bob", _STREET, 6, "carry", "smug", is_flipped=True)
-            yield Prop(_SLIP, _STREET - 32, -22, 42, turn=-12, motion="bounce")
+            yield Person("Bob", _STREET, 6, "carry", "smug", _SLIP, _TALL, is_flipped=True)
         case "denying":
-            yield Person("Bob", _STREET, 6, "shrug", "worried", is_flipped=True)
+            yield Person("Bob", _STREET, 6, "shrug", "worried", scale=_TALL, is_flipped=True)
         case "giving way":
-            yield Person("Bob", _STREET, 6, "walk", "sheepish")
-            yield Sign("Oh well.", _STREET - 6, -110, "speech")
+            yield Person("Bob", _STREET, 6, "walk", "sheepish", scale=_TALL)
+            yield Sign("Oh well.", _STREET, -132, "speech")
         case _:
-            yield Person("Bob", _STREET, 6, "stand", "calm", is_flipped=True)
+            yield Person("Bob", _STREET, 6, "stand", "calm", scale=_TALL, is_flipped=True)
