@@ -265,11 +265,11 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             last_word="But it was from Ann! I know her handwriting.",
             star=0,
             rule="The tally now checks names instead of keys. Whoever read it last may set it, once.",
-            so_far="Ann read 0, and her key expired. Then Bob read 0. Ann is next in line for a key.",
+            so_far="Ann read the tally, then Bob did. Both writes are in flight. Ann is next in line for a key.",
             hint="Ann’s “Set to 1” can wait. Will she ever be the last reader again?",
             why=(
                 "Ann’s old “Set to 1” arrived after her new read, so it got in and erased Dolly. The tally checked "
-                "her name, which never changes. Only the key number distinguishes her old turn from her new one."
+                "her name, which never changes. Only a fencing token, the key’s number, tells her two turns apart."
             ),
             display=_Reserving(),
             arguments=_both_are_writing(),
@@ -280,7 +280,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             last_word="Nobody was erased. In fact, we’ve gained a dog.",
             star=1,
             rule="Bob now waits until Ann has finished. If her key expires, she gets a new one and starts over.",
-            so_far="The tally checks keys again. Ann has read 0 and sent “Set to 1”.",
+            so_far="The tally checks keys again. Ann’s write, which adds Rex, is in flight.",
             hint="Only “Done!” tells Ann that Rex is counted. What will she read if she starts over without it?",
             why=(
                 "Ann didn’t hear that Rex was counted, so she started over and added him again. Her retry had a "

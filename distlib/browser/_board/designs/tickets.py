@@ -197,7 +197,7 @@ def _story(fence: str, repeat: str) -> dict[str, Any]:
             Move("deliver ann>disk Write(token 3", "The tally hasn’t accepted Rex’s ticket yet, so that makes 2."),
         ),
         "why": (
-            "Bob’s read shuts out older keys, so no late write can slip in before he sets the tally. "
+            "The tally notes Bob’s fencing token as soon as he reads, so no older key can slip a write in. "
             "A retry may have a new key, but it has the same ticket (a request ID), so nobody is counted twice."
         ),
         "last_word": "A fence that goes all the way round. I did supply the first half.",

@@ -66,7 +66,7 @@ class Tickets(Story):
 
     def timer(self, name: str, timer: Hashable) -> str:
         if isinstance(timer, int):  # a desk names this timer after the value that it read
-            return f"Send {_sum(name, timer)}"
+            return f"Let {name.title()} write {timer + 1}"
         return "Expire the key" if name == "lock" else ""  # a desk's retry would only do what “Resend” does
 
     def action(self, name: str, timer: Hashable, world: World) -> str:
@@ -220,8 +220,8 @@ class _LateWrite(Tickets):
     title = "A lock with fencing tokens"
     story = (
         "At closing time, only riders on the tally get off the Ferris wheel. "
-        "Ann and Bob take turns counting riders, using numbered keys. "
-        "Once key 2 has set the tally, key 1 can’t change it."
+        "Ann must add Rex, and Bob must add Dolly the pony. They take turns, using numbered keys that expire. "
+        "Once the tally accepts a write with key 2, it refuses key 1."
     )
     goal = "Get Rex the dog counted, then erased."
     normal = "The booth lends Ann a key, and then Bob. Each reads the tally and sets it one higher."
@@ -232,7 +232,7 @@ class _LateWrite(Tickets):
         "deliver bob>disk Write",
     )
     prelude = _routine("ann")
-    opening = "Ann counts Rex, and Bob counts Dolly the pony. Each needs a key, which expires. Ann has read 0."
+    opening = "To add a rider, borrow a key, read the tally and write back one more. Ann’s write for Rex is in flight."
     experiments = (
         Experiment(
             "Yesterday’s key",
@@ -256,8 +256,8 @@ class _LateWrite(Tickets):
     hint = "Bob erases Rex if he reads 0 and Rex is counted after that. When must Ann’s “Set to 1” arrive?"
     on_loss = "A write that never arrives erases nobody: its sender gets no “Done!” and can retry."
     why = (
-        "You slipped Ann’s late write in after Bob had read 0, so his “0 + Dolly = 1” erased Rex. Shutting out an "
-        "old key is called fencing, and this fence has a gap."
+        "Ann’s late write landed after Bob had read 0 riders, so his write erased Rex. A key’s number is a fencing "
+        "token, which lets the tally refuse older keys. But the tally noted Bob’s token only when he wrote."
     )
     boast = "Erase Rex? Not with my numbered keys."
     last_word = "He’s getting a much longer ride, at no extra charge."
@@ -281,7 +281,9 @@ class _LateWrite(Tickets):
             if can_erase(other, step.after):
                 return f"No write has used a newer key, so this late one gets in. Nobody tells {other.title()}."
         if isinstance(step.subject, office.Count) and not step.is_ignored and step.subject.count < tally_of(step.after):
-            return f"That answer is stale, but {step.name.title()} will add {RIDERS[step.name]} to it anyway."
+            return (
+                f"That answer is stale, but {step.name.title()} believes it. Tap the yellow button to send the write."
+            )
         return super().explain(step)
 
     def stake(self, world: World) -> Stake:
@@ -303,7 +305,7 @@ class _LateWrite(Tickets):
         if second == "bob" and not is_misled:
             return "Rex was counted before Bob read the tally, so Bob’s count includes him."
         if counter.written >= _SECOND_KEY:
-            return "Key 2 has set the tally, so the fence keeps out any write with key 1."
+            return "Key 2 has set the tally, so it refuses any write with key 1."
         return "The tally won’t accept any more writes based on a stale count."
 
     def _before_any_write(self, world: World) -> str:
@@ -316,7 +318,7 @@ class _LateWrite(Tickets):
             return "Two riders, and the tally has said “0” twice."
         if has_expired("ann", world):
             return "Ann’s key has expired, but she carries on."
-        return "Rex isn’t counted yet."
+        return "Rex isn’t on the tally yet."
 
     def _after_a_write(self, world: World) -> str:
         """Say whether the second desk's write would erase the rider who has been counted."""
@@ -359,7 +361,7 @@ def _explain_desk(step: Happening) -> str:
         case office.Granted():
             return f"{clerk} starts by reading the tally."
         case office.Count(count=value):
-            return f"{clerk} has read {value}, and will add {RIDERS[step.name]} without checking again."
+            return f"{clerk} works out {_sum(step.name, value)}, and will write that when you tap the yellow button."
         case office.Written():
             return f"{clerk} has finished, and hands back the key."
         case office.Refused():
