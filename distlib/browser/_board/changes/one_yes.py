@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Hashable, Sequence
+from collections.abc import Collection, Hashable, Iterable, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
 from typing import Any
@@ -13,7 +13,8 @@ from distlib.browser._board.display import Entry, Happening, Label
 from distlib.browser._board.displays.banks import TRANSFER, state_of, tpc
 from distlib.browser._board.displays.circus import ACROBATS, LOLA, RINGMASTER, Circus, acrobats_who_are
 from distlib.browser._board.displays.payments import has_sent_yes
-from distlib.browser._board.tableaux.circus import Cause
+from distlib.browser._board.tableaux.circus import Cause, checklist
+from distlib.browser._board.tableaux.pieces import Piece
 from distlib.node import Map, Save, Send, SetTimer, World
 from distlib.puzzles import tpc as chapter
 from distlib.runtimes.trace import Kind
@@ -167,6 +168,12 @@ class _SecondThoughts(RollCall):
 
     def victim(self, world: World) -> str:
         return "" if _acrobats_agree(world) else super().victim(world)
+
+    def tableau(self, world: World) -> Iterable[Piece]:
+        yield from super().tableau(world)
+        ringmaster: Any = world.nodes[RINGMASTER]
+        if ringmaster.missing:
+            yield from checklist([ACROBATS[name] for name in ringmaster.voters])
 
     def dead_end(self, world: World) -> str:
         ringmaster: Any = world.nodes[RINGMASTER]

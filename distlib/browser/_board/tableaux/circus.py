@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from typing import Literal, TypeAlias
 
 from distlib.browser._board.tableaux.pieces import Colour, Mood, Person, Piece, Prop, Shape, Sign, box, disc, picture
@@ -39,6 +39,18 @@ def trapeze_act(lola: Doing, hugo: Doing, cause: Cause, *, is_ringmaster_splashe
     if lola == "caught":
         yield Prop(_SPARKLES, 84, -120, 44, motion="bounce")
         yield from (Prop(_BOUQUET, 205 * side, 4, 46, turn=20 * side) for side in _SIDES.values())
+
+
+def checklist(ticked: Collection[str]) -> Iterator[Piece]:
+    """Yield the ringmaster's clipboard, with a tick beside each of these names."""
+    yield Shape(box(0, -48, 116, 96, 8), "wood")
+    yield Shape(box(0, -54, 104, 82), "white")
+    yield Shape(box(0, -132, 40, 16), "slate")
+    for name, y in zip(_SIDES, (-98, -63), strict=True):
+        yield Sign(name, 16, y + 2, key=f"{name} on the list")
+        yield Shape(box(0, 0, 20, 20), "slate", -34, y, width=2.5)
+        if name in ticked:
+            yield Shape("M-8-12l7 8l13-20", "green", -34, y, width=6, key=f"{name}’s tick", motion="bounce")
 
 
 def _acrobat(name: str, doing: Doing, cause: Cause) -> Iterator[Piece]:
