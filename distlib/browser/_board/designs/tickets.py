@@ -181,7 +181,7 @@ def _story(fence: str, repeat: str) -> dict[str, Any]:
                 "If Ann never hears “Done!”, she tries again with a new key. The tally hasn’t seen that key, "
                 "so it counts Rex a second time."
             ),
-            "last_word": "A lovely fence. Ghosts go straight through it.",
+            "last_word": "Lovely fencing. Ghosts go straight through it.",
         }
     return {
         "so_far": _SO_FAR,
@@ -200,7 +200,7 @@ def _story(fence: str, repeat: str) -> dict[str, Any]:
             "The tally notes Bob’s fencing token as soon as he reads, so no older key can slip a write in. "
             "A retry may have a new key, but it has the same ticket (a request ID), so nobody is counted twice."
         ),
-        "last_word": "A fence that goes all the way round. I did supply the first half.",
+        "last_word": "Fencing on reads as well as writes. I did supply half of that.",
     }
 
 

@@ -71,7 +71,7 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
         ("Bob", "My slip says one seat, not half of one."),
         ("Usher", "Could one of you take the first act, and one the second?"),
     ],
-    "Signed, sealed, refused": [("Bob", "That’s the last time I give anyone my autograph.")],
+    "The cat gets the seat": [("Bob", "Did anybody ask to see the cat’s slip?")],
     "One seat, one ticket": [("Usher", "One seat with one person in it. I could get used to this.")],
     "Bob is locked out": [("Bob", "Tell my grandchildren to keep refreshing.")],
     "Stampede!": [("Reporter", "Hello? Hello? One at a time! Wait, why is everybody cheering?")],
