@@ -224,8 +224,7 @@ class _FileNames(Photo):
     def scene(self, world: World) -> Party:
         folders: Any = world.nodes["a"], world.nodes["b"]
         phone, laptop = (Device([*map(_print, each.files)], _ORIGINAL if each.tombstones else "") for each in folders)
-        sent = [_print(message.name) for _, target, message in world.in_flight if target == "a"]
-        return Party(phone, laptop, ghost=max(sent, key=lambda copy: copy.is_disguised, default=None))
+        return Party(phone, laptop)
 
     def dead_end(self, world: World) -> str:
         laptop: Any = world.nodes["b"]
@@ -240,7 +239,7 @@ class _FileNames(Photo):
         node: Any = world.nodes[name]
         if node.files:
             return Label("has the photo" if len(node.files) == 1 else "has it twice", "wait")
-        return Label("blocks this name", "good") if node.tombstones else Label("no photo")
+        return Label(f"blocks only {_ORIGINAL}", "good") if node.tombstones else Label("no photo")
 
     def entries(self, name: str, world: World) -> Sequence[Entry]:
         node: Any = world.nodes[name]
@@ -317,7 +316,7 @@ _HOTFIXES = (
         boast="No more tidying. That name is banned for life.",
         last_word="That’s a different photo. Of an identical lampshade.",
         star=1,
-        rule="Tombstones stay forever and block photos by name. If a name is taken, the laptop picks a new one.",
+        rule="A tombstone blocks a file name forever. If the laptop gets a file it already has, it renames the copy.",
         so_far="Ann synced party.jpg and then deleted it. Neither message has reached the laptop yet.",
         why=(
             "You duplicated the photo, so the laptop renamed the second copy, and no tombstone had that name. "

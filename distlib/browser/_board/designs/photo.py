@@ -155,16 +155,14 @@ class _Numbers(Photo):
 
     def scene(self, world: World) -> Party:
         phone: Any = world.nodes["a"]
-        copies = [message for _, target, message in world.in_flight if target == "a" and isinstance(message, Copy)]
-        sent = [copy.number for copy in copies if copy.subject == _PARTY]
         counts = phone.record == "count"
         return Party(
             _device(phone),
             _device(world.nodes["b"]),
-            ghost=_print(max(sent)) if sent else None,
             is_binned=_PARTY in phone.deleted and _NUMBERS[_PARTY] not in phone.tombstones,
             is_gone_for_good=counts and not phone.album and _is_gone(world),
-            door_policy="No old photos!" if counts else "",
+            notice=f"Seen up to #{phone.count}!" if counts else "",
+            count=phone.count if counts else 0,
         )
 
     def message(self, message: Any) -> Label:
@@ -283,10 +281,12 @@ BLUEPRINTS = {
         decisions=(
             Decision(
                 "duplicate",
-                "What does the laptop do with it?",
+                "What if #1 reaches the laptop again?",
                 (
-                    Option("renumber", "Save the second #1 as #3", "Never throw away a customer’s photo.", "photo"),
-                    Option("drop", "Ignore the second #1", "Trust the number, without looking at the photo.", "ban"),
+                    Option("renumber", "Save it under a new number", "Never throw away a customer’s photo.", "photo"),
+                    Option(
+                        "drop", "Ignore it as a duplicate", "Trust the number, without looking at the photo.", "ban"
+                    ),
                 ),
                 (
                     Panel("ann/silly snapshot", "Ann takes #1 (a lampshade) and #2 (her thumb)."),

@@ -135,7 +135,7 @@ class Photo(Story):
         return [Entry("No photo", is_firm=False, symbol="ban")]
 
     def tableau(self, world: World) -> Iterable[Piece]:
-        """Return Ann, her two devices and any old sync."""
+        """Return Ann and her two devices."""
         return party(self.scene(world)._replace(is_back=bool(self.harm(world))))
 
     def scene(self, world: World) -> Party:
@@ -145,8 +145,7 @@ class Photo(Story):
         return Party(
             _device(phone),
             _device(world.nodes["b"]),
-            ghost=Print() if has_sent_photo_to_phone(world) else None,
-            is_binned=is_binned or bool(self.harm(world)),
+            is_binned=is_binned,
             notice="12 bytes saved!" if is_binned else "No old copies!" if _has_tombstone(world) else "",
         )
 

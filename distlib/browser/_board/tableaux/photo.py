@@ -1,4 +1,4 @@
-"""Ann's party photo: her phone, her laptop, a bin for tombstones, and the ghost of an old sync."""
+"""Ann's party photo: her phone, her laptop, and a bin for tombstones."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from distlib.browser._board.tableaux.pieces import Look, Person, Piece, Prop, Sh
 _SNAPSHOT, _GHOST, _BROOM = picture("snapshot"), picture("ghost"), picture("broom")
 _SPARKLES, _POPPER = picture("sparkles"), picture("party-popper")
 
-_ANN, _PHONE, _BIN, _LAPTOP = -202, -112, -22, 156
+_ANN, _PHONE, _BIN, _LAPTOP = -198, -100, -4, 150
 _STONE = "M-29 0v-46a29 29 0 0 1 58 0v46z"
 _ZOMBIE_ARMS = "M-56-84q-26-2-24-40m0 0l-9-9m9 9v-13m0 13l9-9M56-84q26-2 24-40m0 0l-9-9m9 9v-13m0 13l9-9"
 
@@ -32,36 +32,32 @@ class Device(NamedTuple):
 class Party(NamedTuple):
     """A whole scene.
 
-    The `ghost` is a copy that the laptop has sent to the phone. The `notice` is what the phone says, and `door_policy`
-    is the sign on the barrier that replaces its tombstones.
+    The `notice` is what the phone says, and `count` is the number of photos taken, if the phone keeps one.
     """
 
     phone: Device
     laptop: Device
-    ghost: Print | None = None
     is_binned: bool = False
     is_back: bool = False
     is_gone_for_good: bool = False
     notice: str = ""
-    door_policy: str = ""
+    count: int = 0
 
 
 def party(scene: Party) -> Iterator[Piece]:
     """Yield the scene."""
-    yield from _laptop(scene.laptop, is_caption_hidden=scene.is_back)
+    if not scene.is_back:
+        yield from _laptop(scene.laptop)
     yield from _phone(scene)
-    if scene.door_policy:
-        yield Shape("M-30 4v-52M30 4v-52M-38 4h16M22 4h16", "gold", _BIN + 8, width=7)
-        yield Shape("M-30-44q30 32 60 0", "red", _BIN + 8, width=8)
-    else:
-        yield from _bin(is_full=scene.is_binned)
     if scene.is_back:
         yield from _zombie(scene)
-    elif scene.ghost:
-        yield from _ghost(scene.ghost, scene)
+    elif scene.is_gone_for_good:
+        yield from _ghost()
+    elif scene.is_binned and not scene.count:
+        yield from _bin()
     yield from _ann(scene)
-    if not scene.is_back and (words := scene.door_policy or scene.notice):
-        yield Sign(words, _PHONE, -138, "speech", motion="bounce", key="notice")
+    if scene.notice and not scene.is_back:
+        yield Sign(scene.notice, _PHONE, -138, "speech", motion="bounce", key="notice")
 
 
 def _print(copy: Print, x: float, y: float, size: float, key: str, turn: float = 0) -> Iterator[Piece]:
@@ -84,9 +80,10 @@ def _tombstone(inscription: str, owner: str, x: float, y: float) -> Iterator[Pie
 
 
 def _phone(scene: Party) -> Iterator[Piece]:
-    yield Shape(box(0, 4, 96, 138, 14), "blue", _PHONE)
-    yield Shape(box(0, -10, 82, 112, 6), "white", _PHONE)
-    yield Shape("M-10-128h20M-3-3h6", "white", _PHONE, width=4)
+    x = _PHONE + 36 * scene.is_back
+    yield Shape(box(0, 4, 96, 138, 14), "blue", x)
+    yield Shape(box(0, -10, 82, 112, 6), "white", x)
+    yield Shape("M-10-128h20M-3-3h6", "white", x, width=4)
     if scene.is_back:
         return
     if scene.phone.prints:
@@ -96,11 +93,14 @@ def _phone(scene: Party) -> Iterator[Piece]:
             yield Sign(copy.tag, _PHONE, -12, size=15, key="phone’s tag")
     elif scene.phone.tombstone:
         yield from _tombstone(scene.phone.tombstone, "phone", _PHONE, -18)
+    elif scene.count:
+        yield Sign("Taken:", _PHONE, -90)
+        yield Sign(str(scene.count), _PHONE, -22, "good", 42, motion="bounce")
     else:
         yield Prop(_SPARKLES, _PHONE, -44, 48, motion="bounce")
 
 
-def _laptop(laptop: Device, *, is_caption_hidden: bool) -> Iterator[Piece]:
+def _laptop(laptop: Device) -> Iterator[Piece]:
     yield Shape("M-62-14V4M62-14V4M-76-16H76", "wood", _LAPTOP, width=8)
     yield Shape(box(0, -28, 150, 104, 9), "purple", _LAPTOP)
     yield Shape(box(0, -35, 136, 90), "white", _LAPTOP)
@@ -111,45 +111,40 @@ def _laptop(laptop: Device, *, is_caption_hidden: bool) -> Iterator[Piece]:
     for copy in laptop.prints:
         x = _LAPTOP + (34 if copy.is_disguised else -34) * is_pair
         yield from _print(copy, x, -46 if is_pair else -40, 66 if is_pair else 80, f"laptop’s photo {copy.tag}")
-        if copy.tag and not is_caption_hidden:
+        if copy.tag:
             is_long = len(copy.tag) > len("#1")
             y = -122 if copy.is_disguised else -16
             look: Look = "wait" if copy.is_disguised else "plain"
             yield Sign(copy.tag, _LAPTOP if is_long else x, y, look, 15, key=f"laptop’s tag {copy.tag}")
 
 
-def _bin(*, is_full: bool) -> Iterator[Piece]:
-    if is_full:
-        yield Shape(_STONE, "slate", _BIN - 4, -8, turn=14, key="phone’s tombstone")
-        yield Shape("M0-66v20M-8-59h16", "white", _BIN - 4, -8, width=4, turn=14, key="phone’s cross")
+def _bin() -> Iterator[Piece]:
+    yield Shape(_STONE, "slate", _BIN - 4, -8, turn=14, key="phone’s tombstone")
+    yield Shape("M0-66v20M-8-59h16", "white", _BIN - 4, -8, width=4, turn=14, key="phone’s cross")
     yield Shape("M-33-40l6 44h54l6-44z" + box(0, -38, 72, 7, 3), "green", _BIN)
     yield Shape("M-15-30l2 26M0-30v26M15-30l-2 26", "white", _BIN, width=2.5)
 
 
-def _ghost(copy: Print, scene: Party) -> Iterator[Piece]:
-    """Yield the old sync, which keeps its distance while the phone would turn it away."""
-    if scene.is_gone_for_good:
-        yield Prop(_GHOST, 34, -6, 66, turn=24, motion="shake")
-        yield from _print(copy, 0, 12, 36, "ghost’s photo", turn=-24)
-        yield Sign("Aw, come on!", 20, -78, "speech")
-        return
-    is_kept_out = scene.phone.tombstone or scene.phone.prints or scene.door_policy
-    x, y = (44, -66) if is_kept_out and not copy.is_disguised else (0, -88)
-    yield Prop(_GHOST, x, y, 68, turn=0 if is_kept_out else -14, motion="sway")
-    yield from _print(copy, x - 26, y + 8, 40, "ghost’s photo", turn=-12)
+def _ghost() -> Iterator[Piece]:
+    """Yield the old sync as it bounces off the phone."""
+    yield Prop(_GHOST, 4, -34, 72, turn=18, motion="shake")
+    yield from _print(Print(), 2, 10, 44, "ghost’s photo", turn=-24)
+    yield Sign("Aw, come on!", 12, -106, "speech", 15)
 
 
 def _zombie(scene: Party) -> Iterator[Piece]:
-    """Yield the photo as it climbs out of the phone, with an admirer."""
-    copy = scene.phone.prints[0]
-    yield Shape(_ZOMBIE_ARMS, "green", _PHONE + 16, -6, width=9, motion="shake")
-    yield from _print(copy, _PHONE + 16, -26, 132, "phone’s photo", turn=4)
+    """Yield the photo as it climbs out of the phone, with an admirer or the ghost that brought it back."""
+    copy, x = scene.phone.prints[0], _PHONE + 36
+    yield Shape(_ZOMBIE_ARMS, "green", x, -6, width=9, motion="shake")
+    yield from _print(copy, x, -26, 132, "phone’s photo", turn=4)
     if copy.is_disguised:
-        yield Sign(copy.tag, _PHONE + 16, -4, "wait", 18, turn=4)
+        yield Sign(copy.tag, x, -4, "wait", 18, turn=4)
     elif scene.laptop.tombstone:
-        yield Prop(_GHOST, 198, -104, 60, motion="bounce")
-    yield Person("Queen", 46, 8, "point", "suspicious" if copy.is_disguised else "happy", is_flipped=True)
-    yield Sign("Have we met?" if copy.is_disguised else "Lovely hat, dear!", 74, -122, "speech")
+        yield Prop(_GHOST, 140, -4, 124, motion="bounce")
+        yield Sign("Sorry I’m late!", 140, -132, "speech", 18)
+        return
+    yield Person("Queen", 140, 8, "point", "suspicious" if copy.is_disguised else "happy", scale=1.15, is_flipped=True)
+    yield Sign("Have we met?" if copy.is_disguised else "Lovely hat, dear!", 140, -134, "speech", 18)
 
 
 def _ann(scene: Party) -> Iterator[Piece]:
@@ -159,8 +154,6 @@ def _ann(scene: Party) -> Iterator[Piece]:
         yield Person("Ann", _ANN, 6, "cheer", "happy", _POPPER, motion="bounce")
     elif scene.phone.prints:
         yield Person("Ann", _ANN, 6, "point", "sheepish")
-    elif scene.ghost and not scene.phone.tombstone:
-        yield Person("Ann", _ANN, 6, "shrug", "worried", motion="shake")
     elif scene.is_binned:
         yield Person("Ann", _ANN, 6, "carry", "happy", _BROOM)
     else:
