@@ -8,13 +8,13 @@ from tests.browser.moves import last_frame, note_and_win
 NAME = "a page for two"
 
 
-def test_ann_can_go_home_from_the_first_move():
+def test_ann_can_go_to_bed_from_the_first_move():
     board = games.board(NAME)
     nodes = last_frame(board, *board.display.prelude)["scene"]["nodes"]
-    assert [timer["text"] for timer in nodes[0]["timers"] if timer["text"]] == ["Go home"]
+    assert [timer["text"] for timer in nodes[0]["timers"] if timer["text"]] == ["Go to bed"]
 
 
-def test_bob_is_locked_out_if_ann_goes_home_during_her_turn():
+def test_bob_is_locked_out_if_ann_goes_to_bed_during_her_turn():
     board = games.board(NAME)
     moves = (*board.display.prelude, "deliver r1>cache", "deliver cache>r1", "timer r1 patience")
     assert "middle of her turn" in note_and_win(board, *moves)[0]

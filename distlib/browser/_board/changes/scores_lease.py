@@ -251,7 +251,7 @@ class Live(Scores):
             case Fill() if step.is_ignored:
                 return f"No lease is in {fan}’s name, so the scoreboard refuses the post."
             case Fill(lease=lease) if lease != old.lease:
-                return "Wrong lease, but the right name, so the post goes up."
+                return "Wrong lease, but the right name, so the post goes up. That uses up Ann’s new lease."
             case Fill():
                 return f"The lease is in {fan}’s name, so the scoreboard posts {new.pages}."
             case site.Get() if new.lease > old.lease:
@@ -340,12 +340,13 @@ _SHORTCUTS = (
         title="Keep up with the goals",
         boast="No old scores here. I check the name on every post!",
         last_word="Right fan, wrong lease. I never forget a face, only a number.",
-        rule="“Goal!” wipes the scoreboard and cancels the lease. Posts must bear the holder’s name.",
+        rule="“Goal!” wipes the scoreboard and cancels the lease. A lease allows one post in its holder’s name.",
         so_far=f"Ann has sent in {OLD}. Then somebody scored! Bob is only watching this round.",
         hint="“Goal!” must arrive first, but it cancels Ann’s lease. Could she get another before her score arrives?",
         why=(
-            "Ann asked again, so the scoreboard put lease 2 in her name. It checks only names, so it accepted her old "
-            f"{OLD} from lease 1, after “Goal!” had come and gone. An outdated value like this is called stale."
+            f"You delayed Ann’s old {OLD} until lease 2 was in her name, so the scoreboard accepted it. That post "
+            f"used up lease 2, so even if Ann now fetches {NEW}, it will be refused. An outdated value like this "
+            "is called stale."
         ),
         star=1,
         display=_Stale(),

@@ -81,7 +81,7 @@ class _Checking(Scores):
 
     goal = "Keep the scoreboard blank forever."
     permit = "turn"
-    timers: ClassVar = {"patience": "Go home", "check": "Check on the fan"}
+    timers: ClassVar = {"patience": "Go to bed", "check": "Check on the fan"}
 
     def action(self, name: str, timer: Hashable, world: World) -> str:
         if timer != "check":
@@ -111,7 +111,7 @@ class _Checking(Scores):
             "waiting": ("Who’s winning?", "question"),
             "calling": ("Listening to silence" if is_stuck else "Calling the reporter", "phone"),
             "served": (f"{SCORE}! Hooray!", "heart"),
-            "gone": ("Gone home to bed", "bed"),
+            "gone": ("Gone to bed", "bed"),
         }[node.state]
         return [Entry(text, shade=[*FANS].index(name), symbol=symbol)]
 
@@ -159,7 +159,7 @@ class _Checking(Scores):
             return f"The scoreboard can still check on {holder}." if is_noticed else ""
         match step.subject:
             case "patience":
-                return "Ann goes home. This time, the scoreboard can find out."
+                return "Ann goes to bed. This time, the scoreboard can find out."
             case "check" if node.check == "sent":
                 return f"{holder} hasn’t replied, so the turn passes to {holder_of(step.after)}."
             case "check":
@@ -195,7 +195,7 @@ class _Checking(Scores):
 
 CHECKS = Change(
     title="Check for signs of life",
-    boast="Go on, send Ann home. This time I’ll notice!",
+    boast="Go on, send Ann to bed. This time I’ll notice!",
     last_word="I asked “Still there?” Perhaps I should have asked “Getting anywhere?”",
     star=0,
     rule="The scoreboard checks on the fan whose turn it is. No reply? The other fan takes over.",

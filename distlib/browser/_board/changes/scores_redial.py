@@ -250,8 +250,8 @@ REDIAL = Change(
     so_far="Ann has dialled the reporter. The scoreboard can ring Ann to check on her.",
     hint="Ann can’t pick up while she’s ringing somebody. Who does she ring last, and could that line be busy too?",
     why=(
-        "You got Ann and the scoreboard ringing each other. Redialling is fine, but refusing to pick up isn’t: each "
-        "waits forever for the other. A circular wait like this is called a deadlock."
+        "You got Ann and the scoreboard ringing each other. Neither picks up while making a call, so each waits "
+        "forever for the other. A circular wait like this is called a deadlock."
     ),
     star=1,
     display=Ringing(),

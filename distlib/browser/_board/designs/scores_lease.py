@@ -224,7 +224,7 @@ _ENDINGS: dict[str, dict[str, Any]] = {
             "Hold music stops a stampede. Nonsense and stale scores can’t stick, because the scoreboard "
             "refuses posts from older leases. A number that shuts out earlier holders is called a fencing token."
         ),
-        "last_word": "Checking tickets at the door. At a football ground! Who’d have thought?",
+        "last_word": "Checking ticket numbers. In football! Who’d have thought?",
     },
 }
 """Each attack and its explanation, keyed by the option that it targets."""

@@ -136,21 +136,21 @@ class _Designed(Ringing):
     """Shows any of the designs."""
 
     triumph = "Pestering pays"
-    timers: ClassVar = {**Ringing.timers, "repeat": "Repeat the answer", "patience": "Go home"}
+    timers: ClassVar = {**Ringing.timers, "repeat": "Repeat the answer", "patience": "Go to bed"}
 
     def action(self, name: str, timer: Hashable, world: World) -> str:
         if timer == "patience" and (node_of(name, world).state != "calling" or node_of("cache", world).is_checking):
-            return ""  # the engineer sends Ann home only at the start
+            return ""  # the engineer sends Ann to bed only at the start
         return f"Check on {holder_of(world)}" if timer == "check" else self.timer(name, timer)
 
     def status(self, name: str, world: World) -> Label:
         if name in FANS and node_of(name, world).state in {"gone", "waiting"}:
-            return Label("has left") if name == "r1" else Label("waiting", "bad" if self.harm(world) else "wait")
+            return Label("gave up") if name == "r1" else Label("waiting", "bad" if self.harm(world) else "wait")
         return super().status(name, world)
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
         if name == "r1" and node_of(name, world).state == "gone":
-            return [Entry("Gone home to bed", symbol="bed")]
+            return [Entry("Gone to bed", symbol="bed")]
         if name == "r2" and node_of(name, world).state == "waiting" and not self.harm(world):
             return [Entry("Who’s winning?", shade=1, symbol="question")]
         return super().entries(name, world)
@@ -162,7 +162,7 @@ class _Designed(Ringing):
 
     def message(self, message: Any) -> Label:
         if isinstance(message, _NobodyHome):
-            return Label("Nobody home", "bad", symbol="bed")
+            return Label("Ann is asleep", "bad", symbol="bed")
         if isinstance(message, site.Miss):
             return Label("Your turn", symbol="ticket")
         return Label("Don’t ring me", symbol="ban") if isinstance(message, _Warning) else super().message(message)
@@ -232,7 +232,7 @@ _ENDINGS: dict[str, dict[str, Any]] = {
         "last_word": "Thank you for telling me the number. I can count to three.",
     },
     "retry": {
-        "so_far": "The engineer has tried your first trick, and sent Ann home. A check got her answering machine.",
+        "so_far": "The engineer has tried your first trick, and sent Ann to bed. A check got her answering machine.",
         "script": (
             *map(Move, ("timer r1 patience", _LOSE, _CHECK, _PING)),
             Move("deliver r1>cache _NobodyHome", "The turn passes to Bob."),
@@ -246,7 +246,7 @@ _ENDINGS: dict[str, dict[str, Any]] = {
             Move("deliver r2>cache Fill", f"The scoreboard hangs up, and takes his call. Up goes {SCORE}!"),
         ),
         "why": (
-            "Checks catch a fan who has left, and redialling makes up for lost calls. The scoreboard gives way, so "
+            "Checks catch a sleeping fan, and redialling makes up for lost calls. The scoreboard gives way, so "
             "there’s no circular wait. When two sides can wait for each other, make one give way."
         ),
         "last_word": "Keep asking, and give way. My five-year-old does half of that.",
@@ -274,7 +274,7 @@ def _draft(calling: str, crossing: str) -> Draft:
 BLUEPRINTS = {
     "a page for two": Blueprint(
         goal="Get the score up.",
-        premise="Fix lost calls first, then the deadlock. Messages can be slow or lost. If Ann leaves, Bob takes over.",
+        premise="Fix lost calls first, then the deadlock. Messages can be slow or lost. If Ann sleeps, Bob takes over.",
         decisions=(
             Decision(
                 "calling",
@@ -287,7 +287,7 @@ BLUEPRINTS = {
                 (
                     Panel("ann/happy mobile-phone", "Ann dials the reporter."),
                     Panel("ann/worried stopwatch", "Ten seconds pass. Not a sound."),
-                    Panel("bob/suspicious soccer-ball", "The crowd roars. Bob would love to know why."),
+                    Panel("bob/suspicious soccer-ball", "The neighbours cheer. Bob would love to know why."),
                 ),
             ),
             Decision(

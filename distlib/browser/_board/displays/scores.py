@@ -50,12 +50,10 @@ def _is_abandoned(name: str, world: World) -> bool:
 
 def _loose_end(world: World) -> str:
     """Return a hint about the message that delays the win, once Bob has been told to wait."""
-    if "Bob" not in told(world, site.Wait):
+    if "Bob" not in told(world, site.Wait) or not has_called("r1", world):
         return ""
-    if not has_called("r1", world):
-        return "Could “Your turn” wake her?"
     is_ringing = not (_has_ann_hung_up(world) or _has_sent(world, site.Row))
-    return "Could her last call still save Bob?" if is_ringing else ""
+    return "Deliver or lose her last call to finish." if is_ringing else ""
 
 
 def lease_clock(world: World) -> list[Entry]:
@@ -97,14 +95,15 @@ class Locked(Scores):
     title = "A page for two"
     plays_on = True
     story = (
-        "Ann and Bob want the football score, but the scoreboard is blank. "
-        "The first to ask gets a turn to phone the reporter, and the other waits until the score is posted."
+        "Ann and Bob are following the football from home, on a web page called the scoreboard. It’s blank, so one of "
+        "them must phone the busy reporter at the match. "
+        "The scoreboard gives one fan a turn to phone the reporter, and the other waits until the score is posted."
     )
     prelude = ("timer r1 come",)
-    opening = "Ann has asked the scoreboard for the score."
+    opening = "Ann has opened the scoreboard, a web page. Fans take turns so that the reporter isn’t swamped."
     stand_ins = WITH_LOCK
     permit = "turn"
-    timers: ClassVar = {**Scores.timers, "patience": "Go home"}
+    timers: ClassVar = {**Scores.timers, "patience": "Go to bed"}
     experiments = (
         Experiment(
             "Join the queue",
@@ -120,7 +119,7 @@ class Locked(Scores):
         ),
         Experiment(
             "Absent hero",
-            "Get Ann’s score posted after she has gone home.",
+            "Get Ann’s score posted after she has gone to bed.",
             "Ann left too late to do any harm, because the answer was already on its way.",
             lambda step: isinstance(step.subject, site.Fill) and has_ann_walked_off(step.before),
         ),
@@ -128,8 +127,8 @@ class Locked(Scores):
     hint = "Losing Bob’s request won’t help, because he asks again. Who is he waiting for?"
     on_loss = "The score is up, so Bob can keep asking until a reply gets through."
     why = (
-        "You stopped the fan who had the turn. Only posting the score ends a turn, so Bob waits forever. The turn is "
-        "a lock, and a holder who never finishes blocks everybody."
+        "You stopped the fan who had the turn. Only posting the score ends a turn, so Bob waits forever. The "
+        "scoreboard is a cache, which saves an answer for later readers, and the turn is a lock that never expires."
     )
     boast = "Lose Bob’s requests if you like. He’ll just ask again."
     last_word = "I thought hard about how a turn starts. Less so about how it ends."
@@ -156,7 +155,7 @@ class Locked(Scores):
         if name == "database" and _has_ann_hung_up(world):
             return [Entry("Hello? Hello?", shade=3, symbol="phone")]
         if name == "r1" and node_of(name, world).state == "gone":
-            return [Entry("Gone home to bed", symbol="bed")]
+            return [Entry("Gone to bed", symbol="bed")]
         return [CHAIR] if _is_waiting_for_ann(name, world) else super().entries(name, world)
 
     def message(self, message: Any) -> Label:
@@ -191,7 +190,7 @@ class Locked(Scores):
             case site.Wait() if _is_abandoned(step.name, step.after):
                 return "Bob waits. The match ends. The season ends. Bob waits."
             case site.Wait() if _is_waiting_for_ann(step.name, step.after):
-                return "However often he asks, he must wait for Ann. He pulls up a chair."
+                return "However often he asks, he must wait for Ann. He plumps a cushion."
             case site.Wait() if step.name == "r2" and holder_of(step.before) == "Bob" and self.harm(step.after):
                 return "Bob must wait until Bob has finished."
             case site.Fetch() if _has_ann_hung_up(step.after):
@@ -199,14 +198,17 @@ class Locked(Scores):
             case site.Fetch() if _starts_query(step):
                 return "The reporter picks up, and checks the score."
             case "patience" if has_ann_walked_off(step.after) and has_called("r1", step.before):
-                return f"Ann goes home in the middle of her turn. {_loose_end(step.after)}".strip()
+                return f"Ann goes to bed in the middle of her turn. {_loose_end(step.after)}".strip()
             case "patience":
-                return "Ann gives up and goes home. Nobody tells the scoreboard."
+                return "Ann gives up and goes to bed. Nobody tells the scoreboard."
         return super().explain(step)
 
     def is_conceded(self, world: World) -> bool:
         # A holder's retry only gets “Wait”, so losing any message that the holder depends on is a win.
         return bool(self.harm(world))
+
+    def is_beyond_rescue(self, world: World) -> bool:
+        return has_ann_walked_off(world) and not has_called("r1", world)
 
     def is_last_copy(self, message: Any) -> bool:
         return isinstance(message, site.Miss | site.Fetch | site.Row | site.Fill)
@@ -246,12 +248,12 @@ class Leased(Scores):
 
     title = "A page for two, for a while"
     story = (
-        "Ann and Bob want the football score, but the web page’s scoreboard is blank. One of them must phone the "
-        "reporter and post the answer. They take ten-second turns, known as leases. Only one fan at a time gets a "
-        "lease to call."
+        "Ann and Bob are following the football from home, on a web page called the scoreboard. It’s blank, so one of "
+        "them must phone the busy reporter at the match and post the answer. "
+        "The scoreboard grants one fan at a time a lease: a ten-second turn to phone the reporter."
     )
     prelude = ("timer r1 come", "deliver r1>cache", "deliver cache>r1", "deliver r1>database", "timer r2 come")
-    opening = "Ann has the lease, so it’s her turn to call. Bob wants a turn too."
+    opening = "Ann has the lease, and is on the phone. Bob has just asked the scoreboard for the score."
     stand_ins = WITH_LEASE
     timers: ClassVar = {**Scores.timers, "page 1": "Let 10 seconds pass"}
     experiments = (
@@ -285,11 +287,11 @@ class Leased(Scores):
                 "When everybody rushes to fetch the same missing answer, that’s called a stampede."
             ),
             last_word="Only one of them had the lease. The other merely believed it.",
-            rule="Only one fan at a time gets a lease to call.",
+            rule="The scoreboard grants one fan at a time a lease: a ten-second turn to phone the reporter.",
             dead_end=no_stampede,
         ),
         Guarantee(
-            "Bob is refused the lease only if Ann has it.",
+            "Bob is told to wait only during Ann’s turn.",
             _makes_bob_wait_for_bob,
             hint="Who else could have the lease? What does Bob do if he hears nothing?",
             headline="Bob queues behind Bob",
@@ -298,14 +300,14 @@ class Leased(Scores):
                 "from a rival, so if a lease is lost in flight, even its holder must wait for it to expire."
             ),
             last_word="I planned for two fans. I didn’t expect both of them to be Bob.",
-            rule="There are only two fans, and a request is refused with “Wait” only while the lease is taken.",
+            rule="While the lease is taken, the scoreboard answers every request with “Wait”.",
             display=_QueuingBehindHimself(),
             dead_end=no_second_request,
             flaw="If Bob asks twice, his first request can win the lease, so his second is refused.",
         ),
         Guarantee(
             "Ann can never lock Bob out for good.",
-            rule="A lease lasts ten seconds.",
+            rule="After ten seconds, the scoreboard takes the lease back, whatever its holder is doing.",
         ),
     )
     hint = "Stalling Bob isn’t a win. If you walked away now, and every timer ran out, would he still be stuck?"

@@ -9,14 +9,14 @@ from distlib.browser._board.display import Entry, Happening, Label, Stake
 from distlib.browser._board.displays.scores_nodes import site
 from distlib.browser._board.displays.story import Story
 from distlib.browser._board.tableaux.pieces import Piece
-from distlib.browser._board.tableaux.scores import Doing, Fan, Gag, Scoreboard, ground
+from distlib.browser._board.tableaux.scores import Doing, Fan, Gag, Scoreboard, match_day
 from distlib.node import World
 
 FANS = {"r1": "Ann", "r2": "Bob"}
 SCORE = "2–1"
-CHAIR = Entry("Pulling up a chair", shade=1, symbol="bench")
+CHAIR = Entry("Settling in to wait", shade=1, symbol="bench")
 _WAITING = {"r1": Label("waiting", "wait"), "r2": Label("keeps asking", "wait")}
-_STATES = {"away": Label("not here yet"), "served": Label("has the score", "good"), "gone": Label("has left")}
+_STATES = {"away": Label("hasn’t asked"), "served": Label("has the score", "good"), "gone": Label("gave up")}
 _PICTURES = {
     "away": ("Making tea", "cup"),
     "waiting": ("Who’s winning?", "question"),
@@ -75,7 +75,7 @@ class Scores(Story):
     """Two fans, the reporter, and a scoreboard that lets one fan at a time fetch the score."""
 
     goal = "Make sure Bob never sees the score."
-    scenery = "stadium"
+    scenery = "study"
     normal = "When nothing fails, Ann calls the reporter and posts the score on the scoreboard, where Bob finds it."
     top = ("r1", "r2")
     acted_out = (*FANS, "cache", "database")
@@ -132,7 +132,7 @@ class Scores(Story):
 
     def tableau(self, world: World) -> Iterable[Piece]:
         """Return the fans, the scoreboard and the reporter."""
-        return ground(self.fan("r1", world), self.fan("r2", world), self.board(world), self.gag(world))
+        return match_day(self.fan("r1", world), self.fan("r2", world), self.board(world), self.gag(world))
 
     def fan(self, name: str, world: World) -> Fan:
         """Return a fan's part in the tableau."""
@@ -244,7 +244,7 @@ class Scores(Story):
             case site.Fetch():
                 return f"The reporter picks up, and {fan} waits to hear the score."
             case site.Row() if node.state == "gone":
-                return "Ann has left, but her phone still passes the score on to the scoreboard."
+                return "Ann has given up, but her phone still passes the score on to the scoreboard."
             case site.Row():
                 return f"{fan} hears the score, and passes it on to the scoreboard."
             case site.Fill() if node.pages:
