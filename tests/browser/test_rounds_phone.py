@@ -22,6 +22,13 @@ def test_bob_is_locked_out_if_ann_goes_to_bed_during_her_turn():
     assert won["harm"] == "Bob is locked out"
 
 
+def test_a_turn_that_is_on_its_way_to_a_sleeping_fan_does_not_delay_the_win():
+    board = games.board(NAME)
+    moves = ("deliver r1>cache", "timer r2 come", "deliver r2>cache", "timer r1 patience")
+    _, won = note_and_win(board, *board.display.prelude, *moves)
+    assert [frame["event"]["kind"] for frame in won["aftermath"]] == ["deliver"]
+
+
 def test_a_win_without_the_button_loses_the_turn_and_tells_bob_to_wait():
     board = games.board(NAME)
     _, won = note_and_win(board, *board.display.prelude, "deliver r1>cache", "timer r2 come", "deliver r2>cache")

@@ -223,7 +223,10 @@ class Board(Game):
         aftermath = self._way_to_harm(state)
         last = aftermath[-1].state if aftermath else state
         played = self._frames(state, aftermath)
-        frames = [*self._fatal_losses(state), *played] if loses_first else [*played, *self._fatal_losses(last)]
+        if self.display.is_beyond_rescue(self._world(state)):
+            frames = [*played]
+        else:
+            frames = [*self._fatal_losses(state), *played] if loses_first else [*played, *self._fatal_losses(last)]
         return {"claims": claims, "harm": self.display.harm(self._world(last)), "aftermath": frames}
 
     def _crashes_left(self, state: int) -> int | None:

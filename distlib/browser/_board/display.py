@@ -337,6 +337,10 @@ class Display:
         """Return whether the board can hide a message, because it doesn't matter or a button has its effect."""
         return False
 
+    def is_beyond_rescue(self, world: World) -> bool:
+        """Return whether no message in flight could undo a win, so that the player needn't lose any last copy."""
+        return False
+
     def is_last_copy(self, message: Any) -> bool:
         """Return whether this message holds the last copy of what is at stake, for the player to lose after a win."""
         return False

@@ -242,7 +242,7 @@ def _deadlock(board: Scoreboard) -> Iterator[Piece]:
     """Yield the holder and the scoreboard, whose lines are in a knot, and a spectator."""
     side = -1 if board.holder == "Ann" else 1
     spectator = "Bob" if board.holder == "Ann" else "Ann"
-    yield Shape("M-140-30q10 10 22-10M-42-26q50 30 62-22", "red", width=5, is_flipped=side > 0)
+    yield Shape("M-140-30q10 10 22-10M-42-46q50 50 62-2", "red", width=5, is_flipped=side > 0)
     yield Shape(_KNOT, "red", 118 * side, -40, width=5, is_flipped=side > 0, motion="shake")
     yield from _page(board, -32 * side, "deadlock")
     yield from _fan(board.holder, Fan("ringing the board", says="You first!"), 180 * side)
