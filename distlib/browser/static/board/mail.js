@@ -217,8 +217,9 @@
       return closed ?? (canBorrow ? this.plan(obstacle, true) : undefined);
     }
 
-    /* Give the envelopes and the network their usual size again. Until then, they don't keep changing shape. */
+    /* Give the envelopes and the network their usual size and places again. Until then, they don't keep changing shape. */
     loosen() {
+      for (const envelope of this.envelopes.values()) envelope.slot = undefined;
       this.network.classList.remove("db-crowded");
       this.network.style.minHeight = "";
     }
@@ -227,7 +228,6 @@
     arrange(obstacle) {
       const { network, envelopes } = this;
       const isResized = this.width !== network.offsetWidth;
-      if (isResized) for (const envelope of envelopes.values()) envelope.slot = undefined;
       if (isResized) this.loosen();
       if (!this.isGame) network.style.minHeight = "";
       if (![...envelopes.values()].some(({ slot }) => slot)) network.classList.remove("db-crowded");

@@ -3,7 +3,7 @@
 "use strict";
 (() => {
   const { el, svg, fill, least } = dsBoard;
-  const [WIDTH, ABOVE, BELOW] = [490, 170, 10]; // the acting area, measured from the floor
+  const [WIDTH, ABOVE, BELOW] = [500, 166, 22]; // the acting area, measured from the floor
   const LANE_PIXELS = 88; // the room that one row of envelopes needs
   const DRIFT_PIXELS = 40; // how far off centre the camera may stay, rather than move again
   const SCENERY_WIDTH = 1000;
