@@ -53,7 +53,7 @@ def _is_overruled(world: World) -> bool:
 
 
 def _commits_for(bank: str, world: World) -> int:
-    """Return how many commit messages a bank has obeyed or could still receive, counting at most one as obeyed."""
+    """Return the number of commit messages in flight to a bank, plus one if it has already committed."""
     in_flight = world.in_flight.count(("coordinator", bank, tpc.Decision(TRANSFER, tpc.COMMITTED)))
     return in_flight + int(state_of(bank, world) == tpc.COMMITTED)
 
@@ -66,7 +66,7 @@ def _victims(world: World) -> list[str]:
 
 
 class StreetBanks(Banks):
-    """Has Alice and Bob act out the payment."""
+    """Shows the payment as a street scene."""
 
     def tableau(self, world: World) -> Iterable[Piece]:
         """Return Alice, Bob, the coordinator and the $40."""
@@ -281,7 +281,7 @@ class CarefulBanks(StreetBanks):
     triumph = "Every dollar is safe"
 
     def tableau(self, world: World) -> Iterable[Piece]:
-        """Return the payment, or the scene that belongs to a broken guarantee."""
+        """Return the payment, or the scene for a broken guarantee."""
         if _is_blocked(world):
             return long_wait()
         return overruled() if _is_overruled(world) else super().tableau(world)

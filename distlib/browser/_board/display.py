@@ -338,7 +338,7 @@ class Display:
         return False
 
     def is_beyond_rescue(self, world: World) -> bool:
-        """Return whether no message in flight could undo a win, so that the player needn't lose any last copy."""
+        """Return whether a win stands even if every message in flight is delivered, so none needs to be lost."""
         return False
 
     def is_last_copy(self, message: Any) -> bool:

@@ -109,7 +109,7 @@ def _has_warned(world: World) -> bool:
 class _ThreePhases(GoldRun):
     """Shows what each teller will do on a timeout, which depends on whether that teller is on standby."""
 
-    goal = "Split the tellers up without any “Go”."
+    goal = "Split up the tellers without a “Go”."
     buttons: ClassVar = dict.fromkeys(TELLERS, TIME_OUT)
     gags: ClassVar = {**GoldRun.gags, _HORSE: "rich horse"}
 
@@ -238,7 +238,7 @@ _A_BANK_TIMES_OUT = (
         so_far="Head office now sends “Stand by” before “Go”. You need one teller at work and one at lunch.",
         why=(
             "Only one teller got “Stand by” in time, so one started work and the other went to lunch. Adding “Stand "
-            "by” is called three-phase commit. It fails when messages are late, because a teller who acts on a timeout "
+            "by” makes it three-phase commit. It can fail if messages are late, because a teller who acts on a timeout "
             "is still guessing."
         ),
         hint="You decide who hears “Stand by” in time. Must it be both tellers?",

@@ -268,7 +268,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
         Change(
             title="Count when Ann says so",
             star=2,
-            rule="Friends count only on Ann’s “Count!”. They include a payment only if it beats its sender’s marker.",
+            rule="Friends count only on Ann’s “Count!”. They leave out money that arrives after its sender’s marker.",
             so_far="Now every route that carries money gets a marker. Bob owes Cat $20, and Cat owes Ann $20.",
             why=(
                 "Bob counted the $20, then mailed it to Cat. She passed it on before she counted, so it reached Ann "

@@ -195,7 +195,7 @@ class _Updating(Numbers):
         if step.name == "bob" and not step.is_ignored and new.is_typing():
             if not old.texts_sent:
                 return "He won’t leave until he has texted “Pizza”."
-            return "He won’t leave until he has replied to “Sushi”. You choose when, with his Reply button."
+            return "He won’t leave until he has replied to “Sushi”. Tap his Reply button when you’re ready."
         number = step.subject.number
         if number < old.expected(step.source):
             return (
@@ -218,7 +218,7 @@ class _Updating(Numbers):
 NUMBERING = Change(
     title="Number the texts",
     rule="Each phone numbers its texts. Friends read them in that order, and skip repeats.",
-    so_far="This time Bob texts, and replies, only when you press his buttons. His phone also wants to restart.",
+    so_far="This time, you tap a button to make Bob text or reply. His phone also wants to restart.",
     hint="Watch the next number on Bob’s phone. Could “Got it” look like his first text?",
     why=(
         "You restarted Bob’s phone between his two texts, so both were #1. Ann read “Got it”, and saw no gap where "

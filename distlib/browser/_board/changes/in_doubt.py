@@ -138,7 +138,7 @@ def _has_one_husband(world: World) -> bool:
 
 
 class _Rebound(Wedding):
-    goal = "Marry Ann to Dan, and to Bob in the register."
+    goal = "Get Ann married to Dan and, on paper, to Bob."
     top = (_DAN, REGISTRAR)
     acted_out = (*top, *COUPLE)
     has_suitor = True

@@ -345,7 +345,7 @@ _SHORTCUTS = (
         hint="“Goal!” must arrive first, but it cancels Ann’s lease. Could she get another before her score arrives?",
         why=(
             f"You delayed Ann’s old {OLD} until lease 2 was in her name, so the scoreboard accepted it. That post "
-            f"used up lease 2, so even if Ann now fetches {NEW}, it will be refused. An outdated value like this "
+            f"used up lease 2, so even if Ann now fetches {NEW}, it will be refused. An outdated score like {OLD} "
             "is called stale."
         ),
         star=1,

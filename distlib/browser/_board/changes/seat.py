@@ -289,7 +289,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             hint="So far, you’ve crashed the box office after it made a promise. What if there’s nothing to forget?",
             why=(
                 "You crashed the box office before it issued a slip, so it’s guarding a promise that it never made. "
-                "It has safety (no wrong sale) without liveness (a sale in the end). Paxos saves its promises, so it "
+                "That’s safety (no wrong sale) without liveness (an eventual sale). Paxos saves its promises, so it "
                 "needn’t guess."
             ),
             display=_WarySeat(),

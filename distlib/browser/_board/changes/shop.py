@@ -253,7 +253,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             last_word="We got her whole order. Just not in that order.",
             rule=(
                 "The shop sends a message for each swap. "
-                "The warehouse repacks as each arrives, and ships once it has them all."
+                "The warehouse repacks after each one, and ships once all have arrived."
             ),
             so_far="Mia has a coffee in her basket. Until she pays, she can swap it for a bike and back.",
             hint="Mia must pay for a coffee, but she can swap more than once. Which swap does the warehouse obey?",

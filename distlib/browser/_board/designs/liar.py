@@ -237,7 +237,7 @@ def _draft(election: str, check: str) -> Draft:
             ),
         ),
         why=(
-            "Mal’s lie leaves Bob at 2–2, so Bob buys nothing: it takes three votes. Any two groups of three share an "
+            "Mal’s lie leaves Bob at 2–2, one short of the three votes he needs. Any two groups of three share an "
             "honest voter, so only one item can win. Such a group is a Byzantine quorum. "
             "Signed dates keep old votes out."
         ),

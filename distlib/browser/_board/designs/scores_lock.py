@@ -232,7 +232,7 @@ _ENDINGS: dict[str, dict[str, Any]] = {
         "last_word": "Thank you for telling me the number. I can count to three.",
     },
     "retry": {
-        "so_far": "The engineer has tried your first trick, and sent Ann to bed. A check got her answering machine.",
+        "so_far": "The engineer has tried your first trick, and sent Ann to bed. A check went to her voicemail.",
         "script": (
             *map(Move, ("timer r1 patience", _LOSE, _CHECK, _PING)),
             Move("deliver r1>cache _NobodyHome", "The turn passes to Bob."),

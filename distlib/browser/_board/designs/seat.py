@@ -42,7 +42,7 @@ class _App(Proposer):
 
 @dataclass(frozen=True)
 class _Office(CheckingOffice):
-    """An acceptor whose `save` and `erase` are the keys of the chosen options. It answers a repeated request again."""
+    """An acceptor whose `save` and `erase` are the keys of the chosen options. It also answers duplicate requests."""
 
     save: str = "before"
     erase: str = "sold"
@@ -145,7 +145,7 @@ _ENDINGS: dict[str, dict[str, Any]] = {
         ),
         "why": (
             "You saved the promise before sending it and never let it expire, so no crash or delay can break it. "
-            "Paxos does the same, but in case Bob vanishes, it lets Ann ask for a newer slip that outranks his."
+            "Paxos does the same, but lets Ann ask for a newer slip that outranks Bob’s, in case he vanishes."
         ),
         "last_word": "So a promise only counts if it’s in writing. My lawyer did mention that.",
     },

@@ -355,15 +355,15 @@ class _Savings(_Markers):
                 "Bob counted the $20 before he mailed it, and Cat added it again. She had a clue: his “I’ve counted” "
                 "note, which is called a marker, arrived before the money."
             ),
-            flaw="If Bob counts and then pays, Cat makes it $320.",
+            flaw="If Bob counts and then pays, the total is $320.",
             last_word="Think of it as a very tall puppy.",
-            rule="Money is “late” if it reaches Cat after she has counted. She adds it all, whenever Bob mailed it.",
+            rule="Money is “late” if it reaches Cat after she has counted. She always adds late money to her count.",
             display=_WithAllLateMoney(),
             dead_end=why_not_doubled,
         ),
         Guarantee(
             "Cat can always tell if Bob counted the $20.",
-            rule="On counting, Bob mails Cat a “marker”: a note that says “I’ve counted”. His mail arrives in order.",
+            rule="When Bob counts, he mails Cat a “marker”: a note saying “I’ve counted”. His mail arrives in order.",
         ),
     )
     hint = "Can the $20 overtake Bob’s marker, or the other way round?"

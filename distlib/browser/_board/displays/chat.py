@@ -56,7 +56,7 @@ class Chat(Story):
         "Friends set off once they’ve heard from everyone, and pizza always beats sushi."
     )
     goal = "Send Ann and Bob to different restaurants."
-    opening = "Bob has suggested pizza, and Cat sushi. Tap a text to deliver it."
+    opening = "Bob wants pizza, and Cat wants sushi. Tap a text to deliver it."
     normal = "Ann gets “Pizza” before leaving, so she meets Bob at the pizzeria."
     normal_moves = (
         f"deliver bob>ann {_PIZZA}",

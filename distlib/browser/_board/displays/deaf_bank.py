@@ -278,11 +278,11 @@ class _DeafManager(PizzaOrder):
         ),
         Guarantee(
             "Alice never pays for a cancelled order.",
-            rule="The bank pays only on Alice’s “Go ahead”. For her one order, she sends that or “Cancel”, never both.",
+            rule="The bank pays only on Alice’s “Go ahead”. She has one order, and sends that or “Cancel”, never both.",
         ),
     )
     hint = "Her money moves only after “Go ahead”. Can you get Alice to say that once she has cancelled?"
-    why = "The bank pays only on “Go ahead”. Alice has just one order, and never says that after cancelling it."
+    why = "The bank pays only on “Go ahead”. Alice has just one order, and never approves it after cancelling."
 
     def with_ghost_fields(self, nodes: Mapping[str, Any]) -> Mapping[str, Any]:
         """Make both participants record what they have ignored. Stored links include such steps by both."""

@@ -326,7 +326,7 @@ class _HungryTellers(GoldRun):
     boast = "No news means that the job is off. My tellers never miss lunch."
     last_word = "So a yes is still a promise, even at lunchtime. Can we wrap this up?"
     prelude = (REQUEST, "deliver coordinator>p2 Prepare")
-    opening = "Cat’s job is to put the gold out, and Dan’s is to ride off with it. “Go” takes a yes from each."
+    opening = "Cat’s job is to put the gold out, and Dan’s is to ride off with it. “Go” needs a yes from each."
     experiments = (
         Experiment(
             "Cold feet",

@@ -232,7 +232,7 @@ class _LateWrite(Tickets):
         "deliver bob>disk Write",
     )
     prelude = _routine("ann")
-    opening = "To add a rider, borrow a key, read the tally and write back one more. Ann’s write for Rex is in flight."
+    opening = "To add a rider, borrow a key, read the tally, add 1 and write it. Ann’s write for Rex is in flight."
     experiments = (
         Experiment(
             "Yesterday’s key",
@@ -305,7 +305,7 @@ class _LateWrite(Tickets):
         if second == "bob" and not is_misled:
             return "Rex was counted before Bob read the tally, so Bob’s count includes him."
         if counter.written >= _SECOND_KEY:
-            return "Key 2 has set the tally, so it refuses any write with key 1."
+            return "The tally accepted a write with key 2, so it refuses key 1."
         return "The tally won’t accept any more writes based on a stale count."
 
     def _before_any_write(self, world: World) -> str:

@@ -375,7 +375,7 @@ class _ShortLog(Trip):
         if not is_decision(step):
             return ""
         if after == tpc.ABORTED:
-            return "The agent cancels, so both yeses are stale: out of date. It will refuse retries while it remembers."
+            return "The agent cancels, so both yeses are stale (out of date). It will refuse retries unless it forgets."
         if state_of(str(step.source), step.before) == tpc.ABORTED:
             return (
                 f"The {COMPANIES[str(step.source)]} has cancelled since it sent this yes, but the agent books anyway!"

@@ -264,7 +264,7 @@ class _ColdFeet(Wedding):
     offstage = ("customer",)
     without_plug = (REGISTRAR, *COUPLE)
     prelude = ("deliver customer", "deliver coordinator>p1 Prepare", "deliver p1>coordinator Vote")
-    opening = "The registrar has Ann’s “I do”. Once she has Bob’s, she’ll marry them in her register and post the news."
+    opening = "The registrar has Ann’s “I do”. Once she has Bob’s, she’ll register the marriage and post the news."
     experiments = (
         Experiment(
             "News to me",

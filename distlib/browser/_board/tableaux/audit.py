@@ -63,7 +63,7 @@ def hot_crown(tally: Mapping[str, int]) -> Iterator[Piece]:
 
 
 def crown_at_noon(guards: Mapping[str, Guard], *, is_counted_twice: bool) -> Iterator[Piece]:
-    """Yield where the logbooks imply that the crown went: back in time, or out to lunch."""
+    """Yield the crown's trip, according to the logbooks: back in time, or out to lunch."""
     for name, guard in guards.items():
         side = _SIDES[name]
         yield Person(_GUARDS[name], 178 * side, 8, "shrug", "shocked", scale=1.1, is_flipped=side > 0)

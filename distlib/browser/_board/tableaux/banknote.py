@@ -49,7 +49,7 @@ _ROBOT_ACTS: dict[Robot, tuple[str, str]] = {
 
 
 def street(alice: Account, bob: Account, robot: Robot) -> Iterator[Piece]:
-    """Yield the payment as far as it has got."""
+    """Yield the payment in its current state."""
     match alice.progress, bob.progress:
         case "committed", "committed":
             yield from _paid(robot)

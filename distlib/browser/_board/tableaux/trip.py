@@ -137,7 +137,7 @@ def _hotel(rooms: Sequence[Place], fate: Fate) -> Iterator[Piece]:
 
 
 def _agent(agent: Agent) -> Iterator[Piece]:
-    """Yield a computer on a desk. It says what it has in memory, and its log is the paper on the desk's front."""
+    """Yield a computer on a desk. A speech bubble shows its memory, and a sheet of paper shows its log."""
     yield Shape(box(0, 4, 92, 42) + box(0, -34, 104, 8), "wood", _AGENT)
     yield Shape(box(0, -48, 96, 74, 10) + box(0, -41, 32, 10, 2), "slate", _AGENT)
     yield Shape(box(0, -54, 84, 62, 6), "water" if agent.is_up else "black", _AGENT, key="screen")
