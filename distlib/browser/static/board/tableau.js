@@ -3,7 +3,7 @@
 "use strict";
 (() => {
   const { el, svg, fill, least } = dsBoard;
-  const [WIDTH, ABOVE, BELOW] = [500, 166, 22]; // the acting area, measured from the floor
+  const [WIDTH, ABOVE, BELOW] = [500, 176, 18]; // the acting area, measured from the floor
   const LANE_PIXELS = 88; // the room that one row of envelopes needs
   const DRIFT_PIXELS = 40; // how far off centre the camera may stay, rather than move again
   const SCENERY_WIDTH = 1000;
@@ -79,7 +79,7 @@
       const { network } = this;
       const { top: origin } = network.getBoundingClientRect();
       const at = (top, part) => ({ top: origin + top, bottom: origin + top + part.offsetHeight });
-      const all = (selector) => [...network.querySelectorAll(selector)];
+      const all = (selector) => [...network.parentNode.querySelectorAll(selector)];
       return [
         ...all(".db-envelope[style*=top]").map((part) => at(parseFloat(part.style.top), part)),
         ...all(".db-tray rect, .db-todo[data-place=network]").map((part) => part.getBoundingClientRect()),
