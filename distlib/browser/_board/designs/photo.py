@@ -162,7 +162,7 @@ class _Numbers(Photo):
             is_binned=_PARTY in phone.deleted and _NUMBERS[_PARTY] not in phone.tombstones,
             is_gone_for_good=counts and not phone.album and _is_gone(world),
             notice=f"Seen up to #{phone.count}!" if counts else "",
-            count=phone.count if counts else 0,
+            taken=phone.count if counts else 0,
         )
 
     def message(self, message: Any) -> Label:

@@ -32,7 +32,7 @@ class Device(NamedTuple):
 class Party(NamedTuple):
     """A whole scene.
 
-    The `notice` is what the phone says, and `count` is the number of photos taken, if the phone keeps one.
+    The `notice` is what the phone says, and `taken` is the number of photos taken, if the phone keeps one.
     """
 
     phone: Device
@@ -41,7 +41,7 @@ class Party(NamedTuple):
     is_back: bool = False
     is_gone_for_good: bool = False
     notice: str = ""
-    count: int = 0
+    taken: int = 0
 
 
 def party(scene: Party) -> Iterator[Piece]:
@@ -53,7 +53,7 @@ def party(scene: Party) -> Iterator[Piece]:
         yield from _zombie(scene)
     elif scene.is_gone_for_good:
         yield from _ghost()
-    elif scene.is_binned and not scene.count:
+    elif scene.is_binned and not scene.taken:
         yield from _bin()
     yield from _ann(scene)
     if scene.notice and not scene.is_back:
@@ -93,9 +93,9 @@ def _phone(scene: Party) -> Iterator[Piece]:
             yield Sign(copy.tag, _PHONE, -12, size=15, key="phone’s tag")
     elif scene.phone.tombstone:
         yield from _tombstone(scene.phone.tombstone, "phone", _PHONE, -18)
-    elif scene.count:
+    elif scene.taken:
         yield Sign("Taken:", _PHONE, -90)
-        yield Sign(str(scene.count), _PHONE, -22, "good", 42, motion="bounce")
+        yield Sign(str(scene.taken), _PHONE, -22, "good", 42, motion="bounce")
     else:
         yield Prop(_SPARKLES, _PHONE, -44, 48, motion="bounce")
 
