@@ -45,7 +45,6 @@
   const birds = (x, y) => at(x, y, 1, line("near", 1.6, ["M0 0", "M26-14", "M38 8"].map((start) => `${start}q5-5 9 1q4-6 9-1`)));
   const tree = (x, y, size = 1) =>
     at(x, y, size, fill("green", disc(0, -66, 23), disc(-16, -45, 19), disc(16, -46, 20)), line("deep", 3, "M0 0v-52M0-28l11-13"));
-  const pine = (x, y, size) => at(x, y, size, fill("deep", box(-2, 0, 4, 12), times(3, (i) => gable(i * 4 - 20, -10 - i * 17, 40 - i * 8, 32))));
   const lamppost = (x, y) => at(x, y, 1, fill("beam", disc(0, -78, 20)), line("deep", 3, "M0 0v-70M-7-86h14"), fill("glow", "M-4-70l-3-15h14l-3 15z"));
   const panes = (x, y, columns, rows) => grid(columns, rows, (c, r) => box(x + c * 22, y - r * 30, 11, 17));
   const house = (x, y, size, roof = "red") => at(x, y, size,
@@ -112,14 +111,6 @@
       mirrored(() => [terrace(278, 3, "red"), terrace(356, 4, "mid"), terrace(434, 3, "gold"), terrace(512, 4, "blue")]),
       standIn(bank(-142, "blue"), bank(142, "red")),
       fill("ground", below(0)), fill("sand", disc(0, 26, 262, 22)), standIn(tree(0, 10, 0.85), lamppost(-240, 14), lamppost(240, 14)),
-    ],
-    harbour: () => [
-      sky(-110, -150, 36), birds(20, -220), fill("far", hills(130, 100, 50, 30, 60, 110, 80)), fill("ground", below(-44)),
-      line("pale", 2, times(46, (i) => `M${noise(i) * 1000 - 500} ${i * 6 - 34}h${14 + i}`)),
-      fill("near", "M110-14l24-30l40-14h346v44z"), fill("beam", disc(185, -204, 46)), fill("beam", disc(185, -204, 30)),
-      fill("pale", "M161-56l10-132h28l10 132z"), fill("red", "M163-80l2-28h40l2 28zM167-134l2-28h32l2 28z", gable(167, -214, 36, 20), box(164, -186, 42, 7)),
-      fill("lit", box(174, -193, 22, 21)), house(262, -56, 0.8), house(336, -56, 0.95, "blue"), house(420, -56, 0.8),
-      boat(-165, 4, 1.15, "red"), boat(20, -24, 0.7, "gold"), boat(-320, -30, 0.5, "blue"),
     ],
     village: () => [
       sky(-160, -205), fill("far", hills(90, 140, 90, 120, 160, 100)), fill("mid", hills(70, 40, 70, 50, 80, 40)),
@@ -211,14 +202,6 @@
         at(14, -112, 1, mirrored(() => fill("green", "M0 0q36-22 58 14q-28-18-58-14q16-40 50-28q-30 6-50 28q34 2 36 40q-14-28-36-40")))))),
       standIn([[-110, "red"], [150, "blue"]].map(([x, paint]) => at(x, 44, 1,
         line("deep", 2.5, "M0 0v-56M8-22l14 14h36M26-8v8M54-8v8"), fill(paint, "M-38-48a38 26 0 0 1 76 0z"), fill("pale", "M-13-48a13 26 0 0 1 26 0z")))),
-    ],
-    stadium: () => [
-      sky(20, -260, 20), fill("mid", "M-520 0v-190q520 90 1040 0V0z"), line("near", 9, "M-520-190q520 90 1040 0"),
-      motley(times(5, (row) => across(17, (x, i) => disc(x + (row % 2) * 8, -56 - row * (17 + (x * x) / 34000) + 3 * noise(i + row), 4.5))).flat()),
-      mirrored(() => [fill("beam", "M180-250L-110-40H200l30-210z"), line("near", 5, "M205-156v-84"), fill("near", box(176, -234, 58, 36)), fill("sun", grid(3, 2, (c, r) => disc(188 + c * 17, -244 - r * 16, 6)))]),
-      fill("near", below(-42)), fill("ground", below(-26)), fill("green", times(5, (i) => box(-520, i * i * 12 + i * 30, 1040, 12 + i * 9))),
-      standIn(line("pale", 1, times(13, (i) => `M${i * 13 - 78}-82v68`), times(5, (i) => `M-88 ${i * 13 - 72}h176`)), line("pale", 5, "M-90-12v-72h180v72")),
-      line("pale", 2.5, "M-520-12H520M-190-12l-50 74h480l-50-74M-70 62q70 40 140 0"), standIn(fill("pale", disc(130, 18, 13)), fill("deep", disc(130, 18, 4), times(5, (i) => disc(130 + spoke(i / 5, 10)[0], 18 + spoke(i / 5, 10)[1], 2.6)))),
     ],
     office: () => [
       room(), [-350, 0, 350].map((x) => casement(x, -84, 150, 180,
