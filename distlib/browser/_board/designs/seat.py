@@ -16,7 +16,7 @@ from distlib.browser._board.changes.seat import (
 )
 from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option, Panel
 from distlib.browser._board.display import Happening, Label
-from distlib.consistency.paxos.protocol import Promise, Proposer
+from distlib.consistency.paxos.protocol import Accept, Prepare, Promise, Proposer
 from distlib.consistency.paxos.reasons import agreement, chosen_values
 from distlib.node import Message, Save, Send, SetTimer, Step
 
@@ -30,9 +30,13 @@ class _Cancellation(Message):
 
 @dataclass(frozen=True)
 class _App(Proposer):
-    """A proposer that gives up when it hears that its promise has been withdrawn."""
+    """A proposer that retries with the same ballot, and gives up when it hears that its promise has been withdrawn."""
 
     has_given_up: bool = False
+
+    def on_timer(self, name: str) -> Step[Self]:
+        request = Accept(self.ballot, self.value) if self.promises else Prepare(self.ballot)
+        return self, () if self.has_given_up else (Send("a1", request), SetTimer(name, self.timeout))
 
     def on_message(self, source: str, message: Message) -> Step[Self]:
         if self.has_given_up or isinstance(message, _Cancellation):
