@@ -201,7 +201,7 @@ class Trip(Story):
         return Stake(self.warning(world), "wait", figures)
 
     def is_over(self, world: World) -> bool:
-        """Return whether the board shows an ending's cartoon in this state."""
+        """Return whether the board shows an ending's tableau in this state."""
         return bool(self.harm(world))
 
     def has_holiday(self, world: World) -> bool:

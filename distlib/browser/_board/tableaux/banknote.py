@@ -95,7 +95,7 @@ def _person(name: str, pose: Pose, mood: Mood) -> Person:
 
 
 def _note(x: float, y: float, turn: float = 0, key: str = "note", *, has_wings: bool = True) -> Iterator[Piece]:
-    whites = disc(-11, -44, 9) + disc(11, -44, 9) + _WINGS * has_wings
+    whites = disc(-11, -44, 9) + disc(11, -44, 9) + (_WINGS if has_wings else "")
     yield Shape(box(0, 1, 72, 38) + whites, "green", x, y, 6, turn=turn, key=key)
     yield Sign("$40", x, y, "good", 25, turn=turn, key=f"{key}’s value")
     yield Shape(whites, "white", x, y, turn=turn, key=f"{key}’s wings")
