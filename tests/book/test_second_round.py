@@ -154,18 +154,18 @@ def test_a_character_keeps_its_colour_in_a_round_that_another_has_left(page):
     expect(stays).to_have_attribute("data-hue", hue)
 
 
-def test_the_resend_button_looks_like_a_move_but_pulses_only_after_a_hint_in_a_round_that_needs_it(page):
+def test_the_resend_button_stands_out_only_after_a_hint_in_a_round_that_needs_a_duplicate(page):
     open_solved_puzzles(page)
     board = board_of(page, "a bank times out")
     press(board, "round 2")
     for title, highlighted in (("Round 2", 0), ("Round 3", 1)):
         expect(board.locator(".db-title")).to_contain_text(title)
         press(board, "deliver p2>coordinator")
-        expect(board.locator("[data-do=resend].db-move")).to_be_enabled()
-        assert not board.locator("[data-do=resend].db-offered").count()
+        board.locator("[data-do=resend]:not([aria-disabled])").wait_for()
+        assert not board.locator("[data-do=resend].db-move").count()
         press(board, "hint")
         board.locator(".db-message").wait_for()
-        assert board.locator("[data-do=resend].db-offered").count() == highlighted
+        assert board.locator("[data-do=resend].db-move").count() == highlighted
         board.get_by_role("button", name="Skip round").click()
 
 

@@ -145,7 +145,7 @@
       back,
       options.isPuzzle && button("story", () => game.view.showStory(options.rounds?.game.level ?? level), { symbol: "page" }, text("story")),
       hasOthers && tool("more", () => game.more(), "dot", "more", isOver || Boolean(run.job)),
-      run.keepsMessages && (!hasOthers || mayResend) && tool("resend", () => game.resend(), "send", "resend", isOver || !mayResend, { look: mayResend && !isOver && (isResendDue ? "move.offered" : "move") }),
+      run.keepsMessages && (!hasOthers || mayResend) && tool("resend", () => game.resend(), "send", "resend", isOver || !mayResend, { look: mayResend && isResendDue && "move" }),
       hasClaims && tool("hint", () => game.hint(), "hint", costsStar ? "costlyHint" : "hint", isOver, { isPressed: game.isGuided, look: isStuck && "offered" }),
       hasClaims && game.acceptsVerdict && !game.proof && declare,
     ];
