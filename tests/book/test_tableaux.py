@@ -64,13 +64,24 @@ def test_the_ground_stays_still_when_the_last_envelope_leaves_its_lane(page, vie
     assert board.evaluate(ground) == before
 
 
+def test_the_characters_step_aside_rather_than_peep_out_between_a_list_and_an_envelope(page):
+    page.set_viewport_size(PHONE)
+    page.goto("/book/index.html")
+    board = page.locator(".board-place")
+    board.locator("[data-do=leave]").click()
+    press(board, "deliver coordinator>p1", "deliver coordinator>p2", "deliver p1", "deliver p2", "next")
+    expect(board.locator(".db-tableau")).to_have_css("opacity", "0")
+    press(board, "plug")
+    expect(board.locator(".db-tableau")).to_have_css("opacity", "1")
+
+
 def test_every_puzzle_opens_on_a_phone_with_its_characters_in_sight(page):
     page.set_viewport_size(PHONE)
     page.goto("/book/puzzles.html")
     for name in CHANGES:
         board = board_of(page, name)
         board.locator("[data-do=enter]").click()
-        board.locator("[aria-busy=false] .db-puppet").first.wait_for()
+        board.locator("[aria-busy=false] .db-tableau:not(.db-upstaged) .db-moving > span").first.wait_for()
         assert board.evaluate(COVERED_FACES) == 0, name
         board.locator("[data-do=close]").click()
 

@@ -213,8 +213,9 @@
       const kept = attempt(true);
       if (kept && (!this.hasTableau || clearing(kept) >= TABLEAU_PIXELS)) return kept;
       const closed = attempt(false); // the envelopes close up, if that gives the tableau more room
-      if (kept && (!closed || clearing(closed) < clearing(kept) + 2 * GAP)) return kept;
-      return closed ?? (canBorrow ? this.plan(obstacle, true) : undefined);
+      const best = kept && (!closed || clearing(closed) < clearing(kept) + 2 * GAP) ? kept : closed;
+      const isPiledUp = best && this.hasTableau && clearing(best) < TABLEAU_PIXELS && lanes.some(({ queue }) => queue.length > 1);
+      return canBorrow && (!best || isPiledUp) ? this.plan(obstacle, true) : best;
     }
 
     /* Give the envelopes and the network their usual size and places again. Until then, they don't keep changing shape. */

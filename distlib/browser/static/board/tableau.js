@@ -8,6 +8,7 @@
   const DRIFT_PIXELS = 40; // how far off centre the camera may stay, rather than move again
   const SCENERY_WIDTH = 1000;
   const [SMALLEST_UNIT, LEGIBLE_UNIT, LARGEST_UNIT] = [0.56, 0.8, 1.42]; // pixels
+  const SLIVER_PIXELS = 64; // a lower band would show only fragments of the characters
   const WORTH_ZOOMING = 1.12;
   const PUPPET_UNIT = 1.15;
 
@@ -95,6 +96,7 @@
       const { top: origin, width } = scenery.getBoundingClientRect();
       const band = network.getBoundingClientRect();
       const { top, bottom } = tallestGap(band, this.obstacles());
+      this.element.classList.toggle("db-upstaged", bottom - top < SLIVER_PIXELS);
       const resting = Math.max(LEGIBLE_UNIT, (band.height - 2 * LANE_PIXELS) / (ABOVE + BELOW));
       const clear = Math.min(resting, (bottom - top) / (ABOVE + BELOW));
       const fitting = Math.min(width / WIDTH, LARGEST_UNIT, Math.max(clear, SMALLEST_UNIT, width / SCENERY_WIDTH));
