@@ -133,7 +133,7 @@ def test_without_the_pictures_the_cards_tell_the_story(page):
 def test_a_dead_end_gives_its_reason_immediately_and_rewinds_to_the_last_chance(page):
     board = open_on_a_phone(page)
     press(board, LOLA_IS_ASKED, HUGO_IS_ASKED)
-    expect(board.locator(".db-note")).to_contain_text("Dead end. Both acrobats have promised")
+    expect(board.locator(".db-note")).to_contain_text("Dead end. It’s too late for either acrobat")
     press(board, "rewind")
     expect(board.locator(f"[data-do^='{HUGO_IS_ASKED}']")).to_be_visible()
     expect(board.locator("[data-do^='deliver p1>coordinator Vote']")).to_be_visible()

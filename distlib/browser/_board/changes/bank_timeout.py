@@ -254,7 +254,7 @@ _A_BANK_TIMES_OUT = (
     ),
     Change(
         title="Ask before you leave",
-        rule="If Cat asks for lunch, head office crosses out her yes and lets her leave. Two yeses still mean “Go”.",
+        rule="Once head office has Cat’s yes, she can ask for lunch. It crosses out that yes, and lets her leave.",
         so_far="“Stand by” and the timeouts are gone. Both tellers have sent a yes, and Cat is hungry.",
         why=(
             "Head office crossed out Cat’s yes and let her leave, but it kept the job open. Your duplicate of her yes "

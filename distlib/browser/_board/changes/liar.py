@@ -338,7 +338,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
                 "safe only if each vote proves who sent it. That’s authentication."
             ),
             so_far=(
-                "Bob has had his pizza, so now he wants a bike too. Cat trusts the name on a vote, but would never "
+                "Bob has gone off pizza, so now he wants a bike too. Cat trusts the name on a vote, but would never "
                 "believe that Ann or Bob wants a pony."
             ),
             boast="I’ve hired Cat to catch cheats. Honest voters have nothing to fear.",

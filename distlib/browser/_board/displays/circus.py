@@ -180,7 +180,7 @@ class Circus(Story):
             return "Both acrobats have gone home dry."
         if state_of(RINGMASTER, world) == tpc.ABORTED:
             return "The act is off, so nobody will swing out."
-        return "Both acrobats have promised, so neither can quit now."
+        return "It’s too late for either acrobat to quit."
 
     def verdict(self, world: World) -> str:
         """Return how the harm came about."""

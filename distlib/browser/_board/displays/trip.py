@@ -260,7 +260,7 @@ def _explain_agent(step: Happening, before: str, after: str) -> str:
         case tpc.Begin() if step.is_ignored:
             return f"It remembers that this trip is {_OUTCOMES.get(before, 'in progress')}, so it refuses the retry."
         case tpc.Begin() if has_announced_an_abort(step.before) or companies_that_have(tpc.ABORTED, step.before):
-            return "It asks both companies again, but we hold those questions back. Will it accept their stale yeses?"
+            return "It asks both companies again, but those questions never arrive. Will it accept their stale yeses?"
         case tpc.Begin():
             return "It asks the airline for a seat and the hotel for a room."
         case tpc.Vote() if step.is_ignored:

@@ -37,7 +37,7 @@ _EYES = "M-12-62v5M12-62v5"
 _GRIN = "M-17-58q5-8 10 0M7-58q5-8 10 0M-11-48q11 11 22 0"
 _ROBOT_ACTS: dict[Robot, tuple[str, str]] = {
     "listening": (_EYES + "M-7-46q7 5 14 0", ""),
-    "counting": (_EYES + "M-7-46q7 5 14 0", "One yes…"),
+    "counting": (_EYES + "M-7-46q7 5 14 0", "Counting…"),
     "commit": (_GRIN, "Pay!"),
     "repeating": (_GRIN, "I said, pay!"),
     "abort": (_EYES + "M-8-43q8-7 16 0", "It’s off!"),
