@@ -77,7 +77,7 @@ def test_the_true_guarantee_is_not_always_in_the_same_place_in_the_bet(page):
         press(board, "bet")
         truth = board.evaluate("place => book.levels[place.dataset.shown].guarantees[2].text")
         expect(board.locator(".db-candidate")).to_have_count(2)
-        places.add(board.locator(".db-candidate").all_text_contents().index(truth))
+        places.add(board.locator(".db-assertion").all_text_contents().index(truth))
     assert places == {0, 1}
 
 
@@ -148,7 +148,7 @@ def test_a_guarantee_cannot_be_broken_before_the_engineer_has_made_it(page):
 def test_the_board_says_when_a_run_can_no_longer_break_the_guarantee(page):
     board = open_puzzle(page, SHOP)
     press(board, "deliver customer", "all")
-    expect(board.locator(".db-remark")).to_contain_text("Dead end. The shop did ask")
+    expect(board.locator(".db-remark")).to_contain_text("Dead end. Even a lost “Ship #1” counts as asking")
     press(board, "rewind")
     expect(board.get_by_role("group", name="Shop", exact=True)).to_contain_text("No order yet")
 

@@ -92,7 +92,7 @@
 
     /* Return a guarantee together with the rule that it rests on, which the player needs in order to judge it. */
     drawCandidate({ text: claim, rule }) {
-      return el("span.candidate", {}, seal("shield"), el("span", {}, el("span.wording", {}, claim), rule && [" ", el("span.grounds", {}, rule)]));
+      return el("span.candidate", {}, seal("shield"), el("span", {}, el("span.assertion", {}, claim), rule && [" ", el("span.grounds", {}, rule)]));
     }
 
     /* Return the player's task and its guarantee: the `breach` if there is one, and otherwise the current guarantee.
