@@ -129,7 +129,7 @@ def test_a_blueprint_asks_one_question_at_a_time_under_its_own_comic_strip(page)
     expect(board.locator(".db-option")).to_have_count(len(first.options))
     board.locator("[data-do='option 0 before']").press("Enter")
     expect(board.locator(".db-panel")).to_have_text([panel.text for panel in second.situation])
-    expect(board.locator("[data-do='option 1 commit']")).to_be_focused()
+    expect(board.locator("[data-do^='option 1']").first).to_be_focused()
     board.get_by_role("button", name="Save, then announce Change").press("Enter")
     expect(board.locator("[data-do='option 0 before'][aria-pressed=true]")).to_be_focused()
 
