@@ -51,7 +51,7 @@ def test_after_a_right_bet_the_player_can_break_the_other_guarantee_and_go_strai
     bet(board, rightly=True)
     false = board.evaluate("place => book.levels[place.dataset.shown].guarantees[1]")
     expect(board.locator(".db-leftover")).to_have_text(f"The other one is false: {false['text']} {false['finding']}")
-    board.get_by_role("button", name="Break the false one").click()
+    board.get_by_role("button", name="Try that attack").click()
     deliver_after_failing(board)
     expect(board.locator(".db-verdict")).to_have_text("“Failed”, but delivered")
     expect(board.locator(".db-invitation")).to_have_text("Round 2: break the next version")

@@ -169,7 +169,7 @@ def test_a_message_that_can_be_overtaken_says_that_it_was_sent_earlier(page):
     board = page.locator("[data-boards=everyone-has-acknowledged]")
     board.scroll_into_view_if_needed()
     press(board, "deliver cat>bob")
-    expect(board.locator(".db-envelope", has_text="Sent earlier").locator("b")).to_have_text(["Pizza"])
+    expect(board.locator(".db-envelope", has_text="Sent first").locator("b")).to_have_text(["Pizza"])
 
 
 def test_the_board_announces_the_flaw_and_the_diagram_marks_it(page):

@@ -112,7 +112,6 @@ def test_the_closing_screen_shows_the_happy_ending(page):
     board.get_by_role("button", name="Skip to the verdict").click()
     board.get_by_role("button", name="Finish", exact=True).click()
     expect(board.locator(".db-finale [data-picture=bouquet]").first).to_be_visible()
-    expect(board.locator(".db-finale .db-actor").first).to_be_hidden()
 
 
 def test_a_screen_reader_still_hears_what_an_acrobat_is_doing(page):

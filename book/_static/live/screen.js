@@ -36,7 +36,7 @@
       this.place.style.minHeight = "";
     }
 
-    /* Show a level's cast, story and goal in the page, instead of the game. `start` runs when it is first opened. */
+    /* Show a level's opening scene, story and goal in the page, instead of the game. `start` runs when it is first opened. */
     advertise(level, start) {
       let game;
       const play = () => {
@@ -51,9 +51,10 @@
         if (game.view.root.isConnected) game.showNormalRun().play();
       };
       const actions = [button("enter", play, { look: "primary", symbol: "play" }, text("enter")), level.normalRun.length > 0 && button("preview", watch, {}, text("normalRun"))];
-      const actors = el(".actors", {}, dsBoard.scenery(level.scenery), dsBoard.actorsOf(level));
+      const [opening] = dsBoard.precomputed(level.scenes).scenesAfter(level.prelude);
+      const picture = dsBoard.drawStill(level.scenery, opening.tableau);
       const engineer = el(".opponent", {}, dsBoard.drawEngineer({ mood: "smug", words: level.boast }));
-      const poster = el(".poster", {}, actors, dsBoard.storyOf(level), engineer, el(".goal", {}, dsBoard.goalOf(level)), el(".actions", {}, actions));
+      const poster = el(".poster", {}, picture, dsBoard.storyOf(level), engineer, el(".goal", {}, dsBoard.goalOf(level)), el(".actions", {}, actions));
       this.place.prepend(el(".board", {}, poster));
       return play;
     }

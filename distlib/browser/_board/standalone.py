@@ -18,7 +18,7 @@ SCRIPTS = (
     *("words", "dom", "faces", "puppets", "scenery", "tableau", "cast", "cards", "trays", "mail", "diagram"),
     *("steady", "todo", "ending", "view", "watch"),
     *("run", "adviser", "experiments", "guarantees", "opponent", "panels", "recovery", "play"),
-    *("search", "attack", "designer", "rounds"),
+    *("search", "attack", "designer", "closing", "rounds"),
 )
 """The scripts in `static/board`, in the order in which they must run."""
 STYLES = ("board", "faces", "scenery", "tableau", "ending", "opponent", "guarantees", "rounds", "designer")

@@ -29,6 +29,7 @@
       this.isGuided = this.wasGuided = this.wasNudged = this.awaitsApplause = this.hasGuessedWrongly = false;
       this.isBorrowed = false; // whether the run on the board is somebody else's
       this.isDecided = this.isSolved; // whether the player knows if the protocol can be broken
+      this.ending = undefined; // the headline and the tableau of the latest win
       this.movesMade = 0; // including those that have been undone
       this.rounds = options.load && level.changes ? new dsBoard.Rounds(this) : null;
     }
@@ -307,6 +308,9 @@
     }
 
     report() {
+      const { breach, won } = this;
+      const { tableau } = (breach && this.guarantees.picture) || this.run.now.scene;
+      if (breach || won) this.ending = { headline: (breach ?? won).harm, tableau };
       this.awaitsApplause = this.isDecided = true;
       this.isSolved ||= !this.wasGuided;
       const detail = { isSolved: !this.wasGuided, run: this.steps };

@@ -1,9 +1,8 @@
 /* The rounds that follow a game's first. The engineer changes the protocol twice, and the player breaks each change for a
- * star. The player then designs a fix (designer.js), and a closing screen sums up. A game may lack any of these. */
+ * star. The player then designs a fix (designer.js), and closing.js sums up. A game may lack any of these. */
 "use strict";
 (() => {
   const { el, button, text, isStill } = dsBoard;
-  const FAREWELLS = ["afterDesign", "afterAnotherDesign", "afterYetAnotherDesign"];
 
   dsBoard.Rounds = class {
     /* `game` is the first round. Its `options.load` takes the number of a later level, and returns a promise of it. */
@@ -59,16 +58,16 @@
       screen.querySelector(selector).focus({ preventScroll: true });
     }
 
-    /* Return the button that leads back to the first round. */
+    returnToFirstRound() {
+      const { view } = this.game;
+      this.host.replaceWith(view.root.parentNode);
+      this.game.draw(); // its stars and its invitation may have changed
+      view.bringIntoView();
+      view.control("round 2")?.focus({ preventScroll: true });
+    }
+
     backButton() {
-      const { view, options } = this.game;
-      const leave = () => {
-        this.host.replaceWith(view.root.parentNode);
-        this.game.draw(); // its stars and its invitation may have changed
-        view.bringIntoView();
-        view.control("round 2")?.focus({ preventScroll: true });
-      };
-      return button("back", leave, { symbol: "previous" }, text("round", { number: options.round ?? 1 }));
+      return button("back", () => this.returnToFirstRound(), { symbol: "previous" }, text("round", { number: this.game.options.round ?? 1 }));
     }
 
     /* Record that the player has broken a change, which earns a star if it `isSolved` without the gold ring. */
@@ -86,12 +85,13 @@
       const place = this.mount(el(""));
       place.addEventListener("boardwon", (event) => {
         event.stopPropagation(); // it would count as a win of the first round
+        change.ending = round.ending;
         this.credit(change, event.detail);
       });
       const onward = this.entrance(position);
       const options = { onward, skip: onward.go, isPuzzle: true, par: level.search.distance, rounds: this };
-      const { view } = dsBoard.play(place, { ...level, title: text("roundTitle", { number: position + 2, title: level.title }) }, options);
-      view.bringIntoView();
+      const round = dsBoard.play(place, { ...level, title: text("roundTitle", { number: position + 2, title: level.title }) }, options);
+      round.view.bringIntoView();
       place.querySelector("button.db-letter, .db-card button")?.focus({ preventScroll: true });
     }
 
@@ -104,28 +104,16 @@
 
     /* Show the closing screen, from which every round can be played again. */
     finish() {
-      const { level, options } = this.game;
-      const { stars } = this;
-      const { takeaway, hasBlueprint } = level;
-      const scenery = dsBoard.scenery(level.scenery);
-      const actors = el(".actors", { "aria-hidden": true }, dsBoard.actorsOf(level, "happy"));
-      const scene = el(
-        ".finale",
-        {},
-        scenery,
-        el(".verdict.held", {}, text("puzzleComplete")),
-        stars !== undefined && dsBoard.drawStars(stars),
-        actors,
-        el(".opponent", {}, dsBoard.drawEngineer({ mood: "sheepish", words: text(hasBlueprint ? dsBoard.variantFor(level, FAREWELLS) : "afterCover") })),
-      );
-      const lesson = el(".takeaway", {}, el(".caption", {}, text("takeaway")), el(".term", {}, takeaway.title), el(".said", {}, takeaway.text));
-      const replay = (_, place) => button(`change ${place}`, () => this.deploy(place), {}, text("round", { number: place + 2 }));
-      const replays = [this.backButton(), this.changes.map(replay), hasBlueprint && button("design", () => this.design(), {}, text("redesign"))];
-      this.show(el(".closing", {}, scene, lesson, dsBoard.exits(options), el(".tools", {}, replays)), text("puzzleComplete"), "[data-do=onward]");
-      const tableau = new dsBoard.Tableau(scenery, actors); // the happy ending takes the place of the portraits
-      tableau.draw(this.designer?.blueprint.designs.find(({ verdict }) => verdict === "holds").attack.at(-1).scene.tableau);
-      new ResizeObserver(() => tableau.aim()).observe(scene);
-      dsBoard.confetti(scene);
+      const { game } = this;
+      const { level, options } = game;
+      const rounds = [
+        { action: "back", number: options.round ?? 1, go: () => this.returnToFirstRound(), ending: game.ending },
+        ...this.changes.map(({ ending }, place) => ({ action: `change ${place}`, number: place + 2, go: () => this.deploy(place), ending })),
+      ];
+      const happyEnding = (this.designer?.winner?.attack.at(-1).scene ?? level.opening).tableau;
+      const screen = dsBoard.drawClosing(game, { rounds, happyEnding, redesign: level.hasBlueprint && (() => this.design()) });
+      this.show(screen, text("puzzleComplete"), "[data-do=onward]");
+      dsBoard.confetti(screen.firstChild);
     }
   };
 })();

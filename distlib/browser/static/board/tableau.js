@@ -49,9 +49,12 @@
   dsBoard.moodIn = (tableau, who) => tableau?.find(({ portrait, is_faint: isFaint }) => portrait === who && !isFaint)?.mood;
 
   dsBoard.Tableau = class {
-    /* The tableau goes in front of the `scenery`, and stays within the height of the `network`. */
-    constructor(scenery, network) {
-      Object.assign(this, { scenery, network, element: el("span.tableau") });
+    static BAND_PIXELS = 135; // the clear band that a tableau needs
+
+    /* The tableau goes in front of the `scenery`, and stays within the height of the `network`.
+     * If there is room, it leaves `lanePixels` free above and below. */
+    constructor(scenery, network, { lanePixels = LANE_PIXELS } = {}) {
+      Object.assign(this, { scenery, network, lanePixels, element: el("span.tableau") });
       this.pieces = new Map(); // each piece's element, by its key
       this.isShown = false;
       this.camera = null;
@@ -97,7 +100,7 @@
       const band = network.getBoundingClientRect();
       const { top, bottom } = tallestGap(band, this.obstacles());
       this.element.classList.toggle("db-upstaged", bottom - top < SLIVER_PIXELS);
-      const resting = Math.max(LEGIBLE_UNIT, (band.height - 2 * LANE_PIXELS) / (ABOVE + BELOW));
+      const resting = Math.max(LEGIBLE_UNIT, (band.height - 2 * this.lanePixels) / (ABOVE + BELOW));
       const clear = Math.min(resting, (bottom - top) / (ABOVE + BELOW));
       const fitting = Math.min(width / WIDTH, LARGEST_UNIT, Math.max(clear, SMALLEST_UNIT, width / SCENERY_WIDTH));
       const isSteady = camera?.width === width && camera.unit <= fitting && fitting < camera.unit * WORTH_ZOOMING;
@@ -110,5 +113,18 @@
       this.camera = { width, unit, floor };
       styled(scenery, { unit, floor });
     }
+  };
+
+  /* Return a picture of a tableau in front of the scenery of a `place`. It scales to the width that it is given. */
+  dsBoard.drawStill = (place, pieces) => {
+    const scenery = dsBoard.scenery(place);
+    const frame = el("span.still", { "aria-hidden": true }, scenery);
+    const tableau = new dsBoard.Tableau(scenery, frame);
+    new ResizeObserver(() => {
+      const unit = frame.offsetWidth / WIDTH;
+      tableau.draw(pieces);
+      styled(frame, { unit, floor: frame.offsetHeight - 2 * BELOW * unit });
+    }).observe(frame);
+    return frame;
   };
 })();

@@ -35,13 +35,6 @@
     return el(".story", {}, sentences.map(draw));
   };
 
-  /* Return a portrait of each of a level's nodes, optionally all in the same `mood`. */
-  dsBoard.actorsOf = ({ opening: { nodes }, offstage, troupe }, mood) => {
-    const cast = new Cast(nodes, troupe);
-    const actor = (node) => el(".actor", { "data-hue": cast.hue(node.id) }, dsBoard.badge({ ...node, mood }), el("span.name", {}, node.name));
-    return nodes.filter(({ id }) => !offstage.includes(id)).map(actor);
-  };
-
   dsBoard.View = class {
     /* Build an empty board in `place`. `level` has the texts and the upper row, and `scene` names the nodes. */
     constructor(place, level, scene) {
