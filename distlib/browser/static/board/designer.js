@@ -120,7 +120,7 @@
     drawClosed({ title }, place) {
       const answer = this.chosen[place];
       const attributes = { type: "button", "data-do": `decision ${place}`, "aria-expanded": false, click: () => this.turnTo(place) };
-      const summary = answer ? el("b", {}, answer.title) : el("span", {}, text("comingUp"));
+      const summary = answer ? el("b", {}, answer.title) : el("span", {}, place === this.open + 1 ? text("comingUp") : text("unanswered"));
       const verb = answer && el("span.verb", {}, text(this.winner ? "compare" : "change"));
       return el("button.folded", { ...attributes, title }, drawOrdinal(place), summary, " ", verb);
     }

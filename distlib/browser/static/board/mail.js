@@ -4,13 +4,12 @@
  * On a narrow or crowded stage, a tray holds each receiver's envelopes and takes the place of their arrows. */
 "use strict";
 (() => {
-  const { el, svg, fill, isStill, within, Tray } = dsBoard;
+  const { el, svg, fill, isStill, within, Tray, Tableau } = dsBoard;
   const FLIGHT_MILLISECONDS = 420;
   const GAP = 10; // between two envelopes
   const [LEAST_LEAD, MOST_LEAD] = [14, 44]; // between a card and the first envelope of its lane
   const ROOMY_PIXELS = 90; // what each half of the network keeps for envelopes before that lead is lengthened
   const CRAMPED_PIXELS = 150; // in a narrower lane, an envelope's label would wrap
-  const TABLEAU_PIXELS = 135; // the clear band that a tableau needs
   const MOST_ABREAST = 3;
   const MANY = 5; // more envelopes than this are flattened
   const NARROW_PIXELS = 600; // as in board.css
@@ -211,10 +210,10 @@
       const reach = (slots, wanted) => Math.max(0, ...[...slots.values()].map(({ side, depth, height }) => (side === wanted ? depth + height : 0)));
       const clearing = (slots) => area.height - reach(slots, 1) - reach(slots, -1);
       const kept = attempt(true);
-      if (kept && (!this.hasTableau || clearing(kept) >= TABLEAU_PIXELS)) return kept;
+      if (kept && (!this.hasTableau || clearing(kept) >= Tableau.BAND_PIXELS)) return kept;
       const closed = attempt(false); // the envelopes close up, if that gives the tableau more room
       const best = kept && (!closed || clearing(closed) < clearing(kept) + 2 * GAP) ? kept : closed;
-      const isPiledUp = best && this.hasTableau && clearing(best) < TABLEAU_PIXELS && lanes.some(({ queue }) => queue.length > 1);
+      const isPiledUp = best && this.hasTableau && clearing(best) < Tableau.BAND_PIXELS && lanes.some(({ queue }) => queue.length > 1);
       return canBorrow && (!best || isPiledUp) ? this.plan(obstacle, true) : best;
     }
 

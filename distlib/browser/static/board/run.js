@@ -68,6 +68,8 @@
        * been delivered or lost, which the board hides until they are sent again. Those that are `doubled` have
        * been retried while still in flight, and can be delivered twice. */
       this.keepsMessages = level.network === "set";
+      const hasPlainMail = ({ flying }) => flying.some(({ offer, isRedundant }) => !offer && !isRedundant);
+      this.mayEverResend = this.keepsMessages && (level.scenes?.some(hasPlainMail) ?? true);
       this.isOrdered = level.network === "fifo";
       const { opening } = level;
       const old = opening.flying.filter(({ offer }) => offer).map(({ id }) => id); // the player has yet to send these
@@ -288,7 +290,10 @@
       // The stake's figures follow the card's. Its old note would contradict them, and its new one would be premature.
       const hasMoved = saved && JSON.stringify(scene.stake?.figures) !== JSON.stringify(after.stake?.figures);
       const stake = hasMoved ? { ...after.stake, tone: scene.stake.tone, note: "" } : scene.stake;
-      return { scene: { ...scene, stake, tableau: (saved ? after : scene).tableau, nodes: scene.nodes.map(working) }, flying: shown };
+      // Until the write, the tableau stays as it was, but without the remarks that the event has made obsolete.
+      const isCurrent = ({ look, text }) => !["speech", "thought"].includes(look) || after.tableau?.some((piece) => piece.text === text);
+      const tableau = saved ? after.tableau : scene.tableau?.filter(isCurrent);
+      return { scene: { ...scene, stake, tableau, nodes: scene.nodes.map(working) }, flying: shown };
     }
 
     /* Take back one line of the to-do list or, if none is open, the last move. */

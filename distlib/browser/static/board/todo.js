@@ -1,5 +1,5 @@
 /* Attach the to-do list to a card: beside it if its row has room, and otherwise on the side of the network. If that would
- * leave a narrow board no room for envelopes, the list covers the text that is nearest to its card until it is finished. */
+ * leave a narrow board no room for the envelopes or the tableau, the list covers the text nearest to its card until it is finished. */
 "use strict";
 (() => {
   const TODO_PIXELS = 246; // the room that a to-do list needs beside a card
@@ -25,7 +25,9 @@
     const { offsetWidth: width, offsetHeight: height } = todo;
     const isCramped = area.height < height + TODO_GAP + TRAY_PIXELS * (hasMail ? 2 : 1);
     const fitsAbove = row === "upper" && view.stage.getBoundingClientRect().top - view.root.getBoundingClientRect().top >= height + TODO_GAP;
-    const refuge = before ?? (isCramped && (fitsAbove ? "above" : "note"));
+    const fitsBelow = row === "lower" && height <= view.note.offsetHeight + 2 * TODO_GAP;
+    const hidesTableau = view.tableau.isShown && area.height < height + TRAY_PIXELS * (hasMail ? 2 : 1) + dsBoard.Tableau.BAND_PIXELS;
+    const refuge = before ?? ((isCramped || (hidesTableau && (fitsAbove || fitsBelow))) && (fitsAbove ? "above" : "note"));
     if (view.isNarrow && ["above", "note"].includes(refuge)) todo.dataset.place = refuge;
     const centre = card.x - area.x + area.width / 2;
     const wish = centre - width / 2 + (isBeside ? way * ((card.width + width) / 2 + TODO_GAP) : 0);
