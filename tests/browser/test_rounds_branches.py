@@ -12,7 +12,7 @@ from tests.browser.moves import guarantees_broken, last_frame, note_and_win
 NAME = "money in flight"
 RING, ORDERS = CHANGES[NAME]
 BOB_COUNTS, CAT_COUNTS = "deliver a>b", "deliver a>c"
-BEHIND_THE_MARKER = (BOB_COUNTS, "timer b", "deliver b>c Marker", "deliver b>c Money")
+CAT_IS_PAID = "deliver b>c Money"
 
 
 def ending(change, *keys):
@@ -44,18 +44,31 @@ def test_a_shared_marker_protects_only_the_routes_that_it_takes(keys, expected):
     assert ending(RING, *keys, "deliver b>c Marker", "deliver c>a Marker") == expected
 
 
-def test_a_marker_on_every_route_catches_a_payment_that_cat_makes_before_counting():
-    keys = ("timer b", "deliver b>c", "timer c", BOB_COUNTS, CAT_COUNTS, "deliver b>c", "deliver c>a Money")
-    assert ending(ORDERS, *keys, "deliver c>a") == ("$300", "good")
+@pytest.mark.parametrize(
+    ("keys", "note"),
+    [
+        (("timer b a", BOB_COUNTS), "The marker overtook"),
+        ((BOB_COUNTS, "timer b a", "deliver b>a"), "The $20 overtook"),
+    ],
+)
+def test_a_wrong_total_says_which_message_overtook_the_other(keys, note):
+    last = last_frame(RING.board(games.arguments(NAME)), *keys, "deliver b>c Marker", "deliver c>a Marker")
+    assert last["scene"]["stake"]["note"].startswith(note)
+
+
+def test_a_payment_cannot_overtake_a_marker_on_its_own_route():
+    board = ORDERS.board(games.arguments(NAME))
+    (move,) = board.scene(last_frame(board, CAT_COUNTS, CAT_IS_PAID, "timer c")["run"])["moves"]
+    assert "Marker" in move["key"]
 
 
 def test_cat_leaves_out_a_payment_that_arrives_behind_a_marker_before_she_counts():
-    keys = (*BEHIND_THE_MARKER, CAT_COUNTS, "timer c", "deliver c>a Marker", "deliver c>a Money")
+    keys = (CAT_IS_PAID, CAT_COUNTS, "timer c", "deliver c>a Marker", "deliver c>a Money")
     assert ending(ORDERS, *keys) == ("$300", "good")
 
 
 def test_a_payment_is_counted_twice_if_cat_passes_it_on_ahead_of_her_own_marker():
-    _, won = note_and_win(ORDERS.board(games.arguments(NAME)), *BEHIND_THE_MARKER, "timer c", "deliver c>a")
+    _, won = note_and_win(ORDERS.board(games.arguments(NAME)), CAT_IS_PAID, "timer c", "deliver c>a")
     assert won["harm"] == "The laundered pony"
 
 

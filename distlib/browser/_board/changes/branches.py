@@ -10,7 +10,7 @@ from typing import Any, Self
 
 from distlib.browser._board.changes.change import Change
 from distlib.browser._board.display import Happening, Label, Stake
-from distlib.browser._board.displays.branches import OPENING, TOTAL, Friends, snapshot, uncounted, why_not_doubled
+from distlib.browser._board.displays.branches import OPENING, TOTAL, Friends, snapshot, uncounted
 from distlib.node import CancelTimer, Send, SetTimer, Step, World
 
 # The changed protocols ------------------------------------------------------------------------------------------------
@@ -117,6 +117,15 @@ def _shared_marker() -> dict[str, Any]:
     return {"nodes": {"a": ann, "b": bob, "c": cat}, "start": start, "always": {"adds up": _ends_right}}
 
 
+def _counted_bill_in_flight() -> dict[str, Any]:
+    """Return a game in which Cat has Bob's marker, but neither the $20 that follows it nor Ann's marker."""
+    ann = MarkingBranch(("c",), OPENING, awaiting_marker=frozenset("c"))
+    bob = MarkingBranch(("c",), OPENING, recorded=OPENING)
+    game = started_audit(ann, bob, ObedientBranch(("a",), OPENING, passes_to=("a",)))
+    game["start"]["b"] = bob.on_timer(("c", 20))
+    return {**game, "always": {"adds up": _is_counted_once}}
+
+
 # Their displays -------------------------------------------------------------------------------------------------------
 
 
@@ -182,9 +191,16 @@ class _Ring(Marked):
         if name == "b" or self.is_settled(world) or (name == "a" and is_final(world)):
             return super().status(name, world)
         if node.awaiting_marker:
-            return Label("adds late money", "good")
+            return Label("adds any money", "good")
         is_owed = any(route[:2] == ("b", name) for route in world.in_flight)
         return Label("“$20? Already counted.”" if is_owed else "has stopped adding", "wait")
+
+    def stake(self, world: World) -> Stake:
+        if not self.harm(world):
+            return super().stake(world)
+        if self.error(world) < 0:
+            return self.total(world, "The marker overtook the $20, so nobody counted it.", "bad")
+        return self.total(world, "The $20 overtook the marker, and was counted twice.", "bad")
 
     def harm(self, world: World) -> str:
         if _ends_right(world):
@@ -215,36 +231,36 @@ class _Ring(Marked):
 class _Laundered(Marked):
     """Shows a $20 bill that goes from Bob to Cat, and from Cat to Ann."""
 
-    goal = "Get the same $20 counted twice."
+    goal = "Get Bob’s $20 counted a second time."
     pets = ("guppy", "laundered pony")
 
     def dead_end(self, world: World) -> str:
-        if reason := why_not_doubled(world):
-            return reason
-        return "" if "c" in uncounted(world) else "Cat has counted, so the $20 can’t get ahead of her marker."
+        return "" if "c" in uncounted(world) else "Cat has mailed her marker, and the $20 can’t overtake it."
+
+    def status(self, name: str, world: World) -> Label:
+        if name in uncounted(world):
+            return Label("waits for “Count!”")
+        return super().status(name, world)
 
     def harm(self, world: World) -> str:
         return "The laundered pony" if snapshot.adds_up(world) > TOTAL else ""
 
     def explain(self, step: Happening) -> str:
         node: Any = step.before.nodes[step.name]
-        friend, sender = self.name(step.name), self.name(step.source or step.name)
         match step.subject:
-            case snapshot.Marker() if step.source != "a":
-                waits = " She doesn’t count yet." if node.recorded is None else ""
-                return f"From now on, {friend} leaves out money from {sender}.{waits}"
-            case snapshot.Marker() if node.aside:
-                return "The marker worked: Cat leaves Bob’s $20 out, and counts only her own $100."
+            case snapshot.Marker() if step.name == "a":
+                return "Now Ann knows that Cat has counted, so she stops adding Cat’s money."
             case snapshot.Marker():
-                return f"{friend} counts ${node.balance}, and mails a marker."
-            case snapshot.Money() if step.source not in node.awaiting_marker:
-                action = "sets it aside" if node.recorded is None else "leaves it out"
-                return f"It came after {sender}’s marker, so {friend} {action}."
+                return "Cat counts her own $100, and mails Ann a marker to say so."
+            case snapshot.Money() if step.name == "c":
+                return "Bob has counted it, so Cat won’t. But she can use it to pay Ann."
+            case snapshot.Money() if node.awaiting_marker:
+                return "Cat’s marker hasn’t arrived, so Ann thinks that nobody has counted this $20. She adds it."
             case snapshot.Money():
-                return f"It came before {sender}’s marker, so it goes into {friend}’s count."
+                return "It came after Cat’s marker, so Ann knows that it has been counted."
         if node.recorded is None:
-            return f"{friend} hasn’t counted, so this $20 leaves before her marker."
-        return f"{friend} has counted, so the $20 follows the marker."
+            return "Cat hasn’t counted, so there’s no marker ahead of the $20 to warn Ann."
+        return "Cat has counted, so the $20 follows her marker."
 
 
 CHANGES: dict[str, tuple[Change, ...]] = {
@@ -252,12 +268,12 @@ CHANGES: dict[str, tuple[Change, ...]] = {
         Change(
             title="Share one marker",
             star=1,
-            rule="One marker does a lap: Bob to Cat to Ann. Until it reaches them, Cat and Ann add any money they get.",
+            rule="Bob’s marker (“I’ve counted”) goes to Cat, then Ann. Until it arrives, they add any money they get.",
             so_far="Ann and Cat have counted. Bob can pay either of them $20, and mails the marker when he counts.",
             why=(
-                "Bob’s $20 went straight to Ann, but his marker went through Cat. When the marker overtakes the $20, "
-                "Ann stops adding too soon ($280). When the $20 overtakes the marker, it’s counted twice ($320). Every "
-                "route, or “channel”, needs its own marker."
+                "You sent the $20 straight to Ann while Bob’s marker went through Cat, and one overtook the "
+                "other. That misled Ann about whether Bob had counted the $20. Every route, or “channel”, needs its "
+                "own marker."
             ),
             hint="Mail on one route stays in order. Does all of Bob’s money take the marker’s route?",
             boast="Markers work, but stamps cost money. One marker will do for everybody.",
@@ -268,24 +284,21 @@ CHANGES: dict[str, tuple[Change, ...]] = {
         Change(
             title="Count when Ann says so",
             star=2,
-            rule="Friends count only on Ann’s “Count!”. They leave out money that arrives after its sender’s marker.",
-            so_far="Now every route that carries money gets a marker. Bob owes Cat $20, and Cat owes Ann $20.",
-            why=(
-                "Bob counted the $20, then mailed it to Cat. She passed it on before she counted, so it reached Ann "
-                "before Cat’s marker. Ann took it for uncounted money, and added it again."
+            rule="Cat counts when Ann says so, then mails Ann a marker. Until it arrives, Ann adds any money from Cat.",
+            so_far=(
+                "Bob counted a $20 bill, then mailed it to Cat. His marker has warned her not to count it. "
+                "Once she has the bill, she can pay Ann with it."
             ),
-            hint="Cat leaves out money that comes after a marker. Could the same $20 come before another marker?",
-            boast="Fine, markers for everybody. But only Ann gives the orders.",
+            why=(
+                "You made Cat pass on Bob’s $20 before she counted, so she hadn’t mailed her marker yet. With no "
+                "marker to warn her, Ann added money that Bob had already counted. Counts that don’t fit together "
+                "are an “inconsistent snapshot”."
+            ),
+            hint="Cat knows that the $20 has been counted. How would Ann know?",
+            boast="Cat used to count as soon as Bob’s marker came. What’s the hurry?",
             last_word="I built a savings club. You’ve opened a laundry.",
             display=_Laundered(),
-            arguments={
-                **started_audit(
-                    MarkingBranch(("b", "c"), OPENING, awaiting_marker=frozenset("c")),
-                    MarkingBranch(("c",), OPENING, pays=((0, "c", 20),)),
-                    ObedientBranch(("a",), OPENING, awaiting_marker=frozenset("b"), passes_to=("a",)),
-                ),
-                "always": {"adds up": _is_counted_once},
-            },
+            arguments=_counted_bill_in_flight(),
         ),
     )
 }

@@ -75,9 +75,9 @@ _CATS_MISTAKES: dict[str, dict[str, Any]] = {
     "told": {
         "script": (
             *_BEHIND_THE_MARKER,
-            Move("deliver b>c Money", "Cat sets the $20 aside."),
-            Move("timer c a, 20", "Cat passes it on, before her own marker."),
-            Move("deliver c>a Money", "Ann adds it as late money."),
+            Move("deliver b>c Money", "Bob has counted this $20, so Cat won’t."),
+            Move("timer c a, 20", "Cat pays Ann with it, before mailing her own marker."),
+            Move("deliver c>a Money", "No marker has warned Ann, so she adds it to her count."),
             Move("deliver a>c Marker", "Cat counts her own $100, which makes $320."),
         ),
         "why": "While Cat waited, she forwarded Bob’s $20 before sending her marker. Bob and Ann both counted it.",
@@ -123,8 +123,8 @@ _ENDINGS: dict[str, dict[str, Any]] = {
             Move("deliver b>a Marker", "The last marker arrives, and the total is $300."),
         ),
         "why": (
-            "Count at the first marker, before any counted money can reach you. Then add each friend’s payments until "
-            "that friend’s marker arrives."
+            "Cat counts as soon as a marker arrives, so money that Bob has counted can’t get ahead of her own marker. "
+            "Ann adds each friend’s money until that friend’s marker arrives, so she misses nothing in flight."
         ),
         "last_word": "Exactly what I shipped, before I improved it.",
     },
@@ -150,8 +150,8 @@ _COUNT = Decision(
     "When should Cat count?",
     (
         Option("told", "Count when Ann says so", "Cat won’t count the $20, but may spend it.", "person"),
-        Option("marker", "Count at the first marker", "Cat counts now, without the $20.", "bolt"),
-        Option("paid", "Count once the money is in", "Cat waits for the $20, so as not to miss it.", "piggy"),
+        Option("marker", "Count as soon as a marker arrives", "Cat counts now, without the $20.", "bolt"),
+        Option("paid", "Count after the $20 arrives", "Cat waits for the $20, so as not to miss it.", "piggy"),
     ),
     (
         Panel("envelope snail", "Ann’s “Count!” to Cat is slow."),
@@ -161,14 +161,14 @@ _COUNT = Decision(
 )
 _STOP = Decision(
     "stop",
-    "When should Ann stop adding?",
+    "Whose money should Ann still add?",
     (
-        Option("first", "Stop adding at the first marker", "She adds nothing more.", "bolt"),
-        Option("last", "Stop adding at the last marker", "She still adds money from Bob and Cat.", "parcel"),
-        Option("each", "Stop adding friend by friend", "She still adds Cat’s money, but not Bob’s.", "lens"),
+        Option("first", "Add no more money", "One marker is enough to end her count.", "bolt"),
+        Option("last", "Add both friends’ money", "She stops once she has both markers.", "parcel"),
+        Option("each", "Add only Cat’s money", "A marker speaks only for its sender.", "lens"),
     ),
     (
-        Panel("pig dollar-banknote", "Ann is adding late money from Bob and Cat."),
+        Panel("pig dollar-banknote", "Ann has counted, and adds any money she gets."),
         Panel("bob/happy envelope", "Bob’s marker reaches Ann."),
         Panel("envelope snail", "Cat’s marker is slow."),
     ),
@@ -177,7 +177,7 @@ _STOP = Decision(
 BLUEPRINTS = {
     "money in flight": Blueprint(
         goal="Get every dollar counted exactly once.",
-        premise="Friends mail their markers as soon as they count.",
+        premise="After counting, each friend mails a marker: “I’ve counted”.",
         decisions=(_COUNT, _STOP),
         draft=_draft,
         is_done=is_final,

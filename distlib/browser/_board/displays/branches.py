@@ -86,7 +86,7 @@ def _why_not_missed(world: World) -> str:
     return "The $20 reached Cat before she counted, so her count includes it." if is_in_time else ""
 
 
-def why_not_doubled(world: World) -> str:
+def _why_not_doubled(world: World) -> str:
     """Return why the $20 can no longer be counted twice, if Bob paid it before he counted."""
     _, bob, _ = world.of(snapshot.Branch)
     is_left_out = bob.balance < OPENING and not _has_counted_payment(bob)
@@ -253,7 +253,9 @@ class _Markers(Friends):
         """Return how much of the money the snapshot has found."""
         if self.is_settled(world):
             return self.total(world, "Every dollar is counted exactly once.", "good")
-        return self.total(world, self.mistake(world) or self._still_to_do(world), "bad" if self.harm(world) else "wait")
+        return self.total(
+            world, self.mistake(world) or self._still_to_do(world), "bad" if self.error(world) else "wait"
+        )
 
     def mistake(self, world: World) -> str:
         """Describe a payment that has been missed or counted twice."""
@@ -339,10 +341,10 @@ class _Savings(_Markers):
             hint="Where could the $20 be, if it isn’t in anybody’s piggy bank?",
             headline="Ann settles for a guppy",
             why=(
-                "Bob counted after mailing the $20, and Cat counted before it arrived, so both missed it: it was “in "
-                "flight”. Money that reaches a friend who has already counted is “late money”."
+                "Bob counted after mailing the $20, and Cat counted before it arrived, so both of them missed it. A "
+                "message that has been sent but hasn’t arrived yet is “in flight”."
             ),
-            last_word="Fine, Cat can add any late money. Does the guppy fetch?",
+            last_word="Fine, Cat can add money that arrives after her count. Does the guppy fetch?",
             display=_WithoutLateMoney(),
             dead_end=_why_not_missed,
         ),
@@ -359,7 +361,7 @@ class _Savings(_Markers):
             last_word="Think of it as a very tall puppy.",
             rule="Money is “late” if it reaches Cat after she has counted. She always adds late money to her count.",
             display=_WithAllLateMoney(),
-            dead_end=why_not_doubled,
+            dead_end=_why_not_doubled,
         ),
         Guarantee(
             "Cat can always tell if Bob counted the $20.",
@@ -372,7 +374,7 @@ class _Savings(_Markers):
         "marker, he paid before counting, so Cat adds it. If it comes after, he has already counted it."
     )
     triumph = "All $300 is there"
-    boast = "It’s three piggy banks. How hard can counting be?"
+    boast = "It’s only three numbers. How hard can counting be?"
     last_word = "Exactly $300. Before you buy anything, I have a few savings to suggest."
     normal_moves = (
         *prelude,

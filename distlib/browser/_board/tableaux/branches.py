@@ -1,6 +1,6 @@
-"""Three friends, each with a piggy bank that shows the balance now and a chalkboard that shows the recorded count.
+"""Three friends, each with a chalkboard that shows the recorded count. Piggy banks show Bob's and Cat's balances.
 
-The $20 bill travels between the piggy banks. A chalkboard shows a picture of it if it was added as late money.
+Ann holds her chalkboard, so that the $20 can fly over her. A chalkboard shows the bill if it was added as late money.
 """
 
 from __future__ import annotations
@@ -37,7 +37,7 @@ class Payment(NamedTuple):
 
 _DOG, _HORSE, _FISH = picture("dog"), picture("horse"), picture("tropical-fish")
 _BONE, _HEART, _BUBBLES, _FLAG = picture("bone"), picture("red-heart"), picture("bubbles"), picture("chequered-flag")
-_PLACES = {"Bob": -182, "Ann": -8, "Cat": 182}
+_PLACES = {"Bob": -182, "Ann": 0, "Cat": 182}
 _PLACES_WITH_PET = {**_PLACES, "Ann": -76}
 _FACING = {"Bob": 1, "Ann": 1, "Cat": -1}
 _TO_PIGGY_BANK = 32
@@ -60,10 +60,10 @@ _GLYPHS = {
 }
 """Handwritten characters, each 10 units wide and 16 tall, as relative paths from the top left corner."""
 _ROUTES = {
-    ("Ann", "Bob"): (-96, -74, "M-74-60h-44m8-7l-8 7l8 7"),
-    ("Bob", "Ann"): (-96, -74, "M-118-60h44m-8-7l8 7l-8 7"),
-    ("Bob", "Cat"): (86, -74, "M64-60h44m-8-7l8 7l-8 7"),
-    ("Cat", "Ann"): (86, -74, "M108-60h-44m8-7l-8 7l8 7"),
+    ("Ann", "Bob"): (-84, -74, "M-54-62h-66m8-7l-8 7l8 7"),
+    ("Bob", "Ann"): (-84, -74, "M-120-62h66m-8-7l8 7l-8 7"),
+    ("Bob", "Cat"): (0, -130, "M-140-88Q-110-142 0-142T140-88m2-13l-2 13l-12-5"),
+    ("Cat", "Ann"): (84, -74, "M120-62h-66m8-7l-8 7l8 7"),
 }
 """Where a payment hovers on each route, and the arrow that shows where it will land."""
 _PIG = disc(0, -30, 39, 26) + box(-20, 2, 13, 16) + box(20, 2, 13, 16)
@@ -74,13 +74,17 @@ _CLOUD = disc(0, -26, 36, 26) + disc(-22, -16, 18) + disc(22, -16, 18) + disc(-4
 def savings_club(savers: Sequence[Saver], mail: Sequence[Payment], pet: Pet) -> Iterator[Piece]:
     """Yield the friends and their money. Once they have bought a pet, it takes the place of the piggy banks."""
     places = _PLACES_WITH_PET if pet else _PLACES
-    is_sky_taken = any("Cat" in (each.payer, each.payee) for each in mail) or any(each.aside for each in savers)
-    if not pet and not is_sky_taken:
-        yield Shape(_CLOUD, "white", 88, -78, key="dream")
-        yield Prop(_DOG, 88, -80, 48, key="pet")
+    if not (pet or mail or any(each.aside for each in savers)):
+        yield Shape(_CLOUD, "white", 70, -114, key="dream")
+        yield Prop(_DOG, 70, -116, 48, key="pet")
     for saver in savers:
         x, facing = places[saver.name], _FACING[saver.name]
-        yield from _chalkboard(saver, x)
+        if not pet and saver.name == "Ann":
+            yield Person("Ann", x, -6, mood="smug" if saver.late else "calm")
+            yield from _chalkboard(saver, x, 12)
+            continue
+        yield Shape(box(0, -60, 7, 56, 1), "wood", x, key=f"{saver.name}’s post")
+        yield from _chalkboard(saver, x, -106)
         if pet:
             yield _owner(saver.name, x, pet)
         else:
@@ -130,12 +134,13 @@ def _saver(saver: Saver, x: float, facing: int, *, is_paying: bool) -> Iterator[
     name, pig = saver.name, x + _TO_PIGGY_BANK * facing
     is_left = facing < 0
     if saver.aside:
-        yield from _set_aside(saver.aside, x + 96 * facing)
+        yield from _bill(saver.aside, x + 68 * facing, -70, f"${saver.aside}")
+        yield Sign("Bob counted it", x + 108 * facing, -108, "wait", 14)
     is_out_of_date = saver.recorded is not None and saver.recorded + saver.late != saver.balance
     mood: Mood = (
         "worried" if is_out_of_date else "calm" if saver.recorded is None else "smug" if saver.late else "happy"
     )
-    yield Person(name, x, 4, "wave" if is_paying else "stand", mood, is_flipped=is_left)
+    yield Person(name, x, 4, "wave" if is_paying or saver.aside else "stand", mood, is_flipped=is_left)
     parts: tuple[tuple[str, Colour, float], ...] = (
         (_PIG, "pink", 0),
         (box(39, -20, 14, 18, 5) + "M16-53l13-10l3 18z", "pink", 0),
@@ -147,24 +152,17 @@ def _saver(saver: Saver, x: float, facing: int, *, is_paying: bool) -> Iterator[
     yield Shape(balance, "ink", pig, 10, 3, key=f"{name}’s balance", motion="bounce")
 
 
-def _set_aside(amount: int, x: float) -> Iterator[Piece]:
-    """Yield a tall table with the money that a friend is keeping out of her count."""
-    yield Shape(box(0, 4, 6, 70, 1) + box(0, -62, 60, 7, 2), "wood", x, key="table")
-    yield from _bill(amount, x, -70, f"${amount}")
-    yield Sign("Set aside", x, -102, "wait", 15)
-
-
-def _chalkboard(saver: Saver, x: float) -> Iterator[Piece]:
+def _chalkboard(saver: Saver, x: float, y: float) -> Iterator[Piece]:
     key = f"{saver.name}’s chalkboard"
-    yield Shape(box(0, -60, 7, 56, 1) + box(0, -106, 94, 64), "wood", x, key=key)
-    yield Shape(box(0, -110, 86, 56, 2), "ink", x, key=key)
+    yield Shape(box(0, 0, 94, 64), "wood", x, y, key=key)
+    yield Shape(box(0, -4, 86, 56, 2), "ink", x, y, key=key)
     notes = [BILL] * (saver.late // BILL) + [10] * bool(saver.late % BILL)
     text = "?" if saver.recorded is None else f"${saver.recorded}" + "+" * bool(notes)
-    chalk = _writing(text, -152 if notes else -138, 1.1 if notes else 1.3)
-    yield Shape(chalk, "white", x, width=3, key=f"{saver.name}’s count", motion="bounce")
+    chalk = _writing(text, -46 if notes else -32, 1.1 if notes else 1.3)
+    yield Shape(chalk, "white", x, y, width=3, key=f"{saver.name}’s count", motion="bounce")
     for number, amount in enumerate(notes):
         left = 42 * number - 21 * (len(notes) - 1)
-        yield from _bill(amount, x + left, -115, f"{key}’s bill #{number}", size=0.75)
+        yield from _bill(amount, x + left, y - 9, f"{key}’s bill #{number}", size=0.75)
 
 
 def _in_flight(payment: Payment, ahead: int) -> Iterator[Piece]:
@@ -209,6 +207,6 @@ def _pet(pet: Pet) -> Iterator[Piece]:
         if pet == "laundered pony":
             yield Shape("M-22-46l10 54h136l10-54z", "blue", key="tub")
             yield Shape("".join(disc(x, -48, 13 + x % 3 * 2) for x in range(-14, 134, 20)), "white", key="suds")
-            yield Prop(_BUBBLES, 112, -108, 54, motion="bounce")
+            yield Prop(_BUBBLES, 78, -118, 48, motion="bounce")
         else:
             yield Sign("Woof.", 92, -128, "speech", 18)
