@@ -283,7 +283,7 @@ class _Logged(Thrown):
     """Shows the crown, each guard's clock, and the last line of each logbook."""
 
     goal = "Make the auditor miscount the crowns."
-    timers: ClassVar = {"pass time": "Wait 2 min", "send": "Throw crown"}
+    timers: ClassVar = {"pass time": "Hold 2 min", "send": "Throw crown"}
 
     def status(self, name: str, world: World) -> Label:
         node, is_wrong = world.nodes[name], bool(self.harm(world))
@@ -334,7 +334,11 @@ class _Logged(Thrown):
         if isinstance(step.subject, NoonForm):
             return answer
         if step.subject == "pass time":
-            return "The guard waits, and both clocks tick on." if node.minute < 0 else f"Time for the audit. {answer}"
+            return (
+                "The guard keeps the crown, and both clocks advance."
+                if node.minute < 0
+                else f"Time for the audit. {answer}"
+            )
         move = "catch" if node.crowns else "throw"
         logged = f"The {PLACES[step.name]} guard logs the {move} at {time_of_day(node.logged_at)}"
         if node.minute > 0:
@@ -369,14 +373,15 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             boast="Measure twice, arrest once. Your little trick won’t survive a second look.",
             last_word="I asked if it was still there. I should have asked if it had ever left.",
             star=0,
-            rule="The guards pass the count along. If it reaches two, the Tower checks again before reporting.",
+            rule="If both guards say they have a crown, the Tower guard must check that he still has one.",
             so_far=(
-                "The Queen is in jail, so the guards move the crown by throwing it. "
-                "The Tower has counted one crown, and is asking the Palace."
+                "The Tower guard has counted his crown, and the Palace guard is next. "
+                "The guards can throw the crown to each other."
             ),
             why=(
-                "The crown left and came back, so the Tower looked as if nothing had happened. That’s called the ABA "
-                "problem, and it’s why databases compare version numbers or timestamps instead of values."
+                "You got the crown counted at the Palace, then threw it back before the Tower checked, so it seemed "
+                "never to have left. Going from A to B and back unnoticed is the ABA problem. Databases catch it with "
+                "version numbers."
             ),
             hint="Get the crown counted at the Palace too. Where does it need to be when the Tower is asked again?",
             display=_Rechecked(),
@@ -391,11 +396,11 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             boast="Move it as often as you like. I only ask where it was at noon. Noon is noon!",
             last_word="One move, two timestamps. Please let me be the one to tell Her Majesty.",
             star=2,
-            rule=(
-                "Guards log the time whenever the crown comes or goes. "
-                "They pass round a form that asks who had it at noon."
+            rule="Each guard logs every throw and catch by his own clock. The audit asks who had the crown at noon.",
+            so_far=(
+                "The Tower’s clock is 2 minutes fast. "
+                "The guard who has the crown can throw it, or hold it while both clocks advance."
             ),
-            so_far="Checking twice failed, so the guards get logbooks and clocks instead. The Tower’s clock is fast.",
             why=(
                 "You moved the crown when only one clock had passed noon. One guard’s timestamp put the move before "
                 "noon, and the other’s put it after. A gap between two clocks is called clock skew."

@@ -258,9 +258,7 @@ BLUEPRINTS = {
                 (
                     Option("nothing", "Answer immediately", "Noon has passed, so just read the logbook.", "bolt"),
                     Option("timeout", "Wait up to five minutes", "Plenty for a throw. The audit can’t stall.", "timer"),
-                    Option(
-                        "crown", "Wait until the crown lands", "The form tells him if the crown was thrown.", "pause"
-                    ),
+                    Option("crown", "Wait until the crown lands", "The Tower has told him that it’s coming.", "pause"),
                 ),
                 (
                     Panel("@x memo", "At noon, the Tower says “Not here. I threw it.”"),

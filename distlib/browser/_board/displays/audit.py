@@ -107,10 +107,10 @@ class Audit(Story):
     story = (
         "An auditor is counting crowns while the Queen moves her only one from the Tower to the Palace. The Queen "
         "tells both guards “Get ready”, carries the crown over, and says “All done”. "
-        "A guard who is ready won’t answer until “All done” arrives."
+        "A guard who has received “Get ready” won’t answer the auditor until “All done” arrives."
     )
     goal = "Make the auditor miscount the crowns."
-    opening = "Nobody has moved or counted anything yet. Tap an envelope to deliver it."
+    opening = "The Queen is moving her only crown from the Tower to the Palace. Tap an envelope to deliver it."
     normal = "Both guards are busy with the move, so the auditor waits, and then finds one crown in the Palace."
     experiments = (
         Experiment(

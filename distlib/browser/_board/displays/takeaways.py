@@ -134,8 +134,8 @@ TAKEAWAYS = {
     ),
     "an audit without locks": Takeaway(
         "Snapshot reads",
-        "The Tower and the Palace are the shards of a database, and the audit is a long report that mustn’t block "
-        "writes. The logbooks hold old versions of each row (multiversion concurrency control). Google’s Spanner gives "
+        "The guards are shards: servers that each hold part of a database. The audit is a report that mustn’t block "
+        "writes, so it reads old versions from the logbooks (multiversion concurrency control). Google’s Spanner gives "
         "a transaction one timestamp on every shard, and makes a read wait for unfinished earlier writes.",
         farewell="As of noon yesterday, I had a spotless record. Please use that snapshot.",
     ),

@@ -1,4 +1,4 @@
-"""The audit: a guard and a cushion on either side, the auditor's tally in the middle, and the Queen's only crown."""
+"""The audit: a guard and a cushion on either side, the auditor in the middle, and the Queen's only crown."""
 
 from __future__ import annotations
 
@@ -14,12 +14,12 @@ _CROSS, _SUITCASE, _FIRE = picture("cross-mark"), picture("luggage"), picture("f
 _DINOSAUR, _BURGER = picture("t-rex"), picture("hamburger")
 _SIDES = {"x": -1, "y": 1}
 _GUARDS = {"x": "Tower guard", "y": "Palace guard"}
-_GUARD_X, _CUSHION_X, _QUEEN_X, _EASEL_X = 194, 140, -58, 42
-_CAGE = "M-34 4v-92a34 30 0 0 1 68 0v92zM-34-52h68M-17 4v-117M17 4v-117"
+_GUARD_X, _CUSHION_X, _QUEEN_X, _AUDITOR_X = 196, 138, -50, 48
+_CAGE = "M-34 4v-92a34 30 0 0 1 68 0v92zM-34-40h68M-17 4v-44M0 4v-44M17 4v-44M-24-40v-68M24-40v-68"
 
 
 class Guard(NamedTuple):
-    """What a guard says, whether the guard is too busy to talk, and the time on the guard's clock."""
+    """What a guard says, whether the guard is too busy to talk, and any clock to show instead of the speech."""
 
     says: str = ""
     is_busy: bool = False
@@ -38,24 +38,29 @@ def crown_audit(
     is_wrong = is_over and sum(tally.values()) != 1
     if queen:
         yield from _queen(queen)
-    yield from _auditor(tally, _EASEL_X if queen else 0, is_over=is_over)
+    if is_over:
+        yield from _report(tally, _AUDITOR_X if queen else 0)
+    else:
+        yield Person("Auditor", _AUDITOR_X if queen else 0, 8, mood="suspicious", scale=1.1, is_flipped=bool(queen))
     for name, guard in guards.items():
+        if name == holder or not is_over:
+            yield from _cushion(_CUSHION_X * _SIDES[name])
         yield from _guard(name, guard, is_watching_the_sky=holder is None, is_wrong=is_wrong)
     if holder is None:
-        yield Prop(_CROWN, -84, -124, 54, turn=24, motion="sway")
-    elif guards[holder].is_busy:
-        yield Prop(_CROWN, _CUSHION_X * _SIDES[holder], -68, 44)
-        yield Prop(_PARCEL, _CUSHION_X * _SIDES[holder], -44, 50)
+        yield Prop(_CROWN, -76, -126, 50, turn=24, motion="sway")
+    elif guards[holder].is_busy and not is_over:
+        yield Prop(_CROWN, _CUSHION_X * _SIDES[holder], -46, 44)
+        yield Prop(_PARCEL, _CUSHION_X * _SIDES[holder], -16, 50)
     else:
-        yield Prop(_CROWN, _CUSHION_X * _SIDES[holder], -46, 50)
+        yield Prop(_CROWN, _CUSHION_X * _SIDES[holder], -18, 54)
 
 
 def hot_crown(tally: Mapping[str, int]) -> Iterator[Piece]:
     """Yield two exhausted guards, and a crown that has been thrown so fast that it has caught fire."""
-    yield from _auditor(tally, 42, is_over=True)
-    yield Prop(_FIRE, -90, -82, 78, motion="shake")
-    yield from _cushion(-90)
-    yield Prop(_CROWN, -90, -44, 62)
+    yield from _report(tally, 56)
+    yield Prop(_FIRE, -70, -66, 96, motion="shake")
+    yield from _cushion(-70)
+    yield Prop(_CROWN, -70, -14, 76)
     for name, says in (("x", "Still… here…"), ("y", "Phew!")):
         side = _SIDES[name]
         yield Person(_GUARDS[name], 180 * side, 8, "sit", "silly", is_flipped=side > 0, turn=10 * side)
@@ -80,49 +85,41 @@ def crown_at_noon(guards: Mapping[str, Guard], *, is_counted_twice: bool) -> Ite
 def _queen(day: QueensDay) -> Iterator[Piece]:
     match day:
         case "setting off":
-            yield Person("Queen", _QUEEN_X - 10, 4, "carry", "smug", _SUITCASE, 0.9)
+            yield Person("Queen", _QUEEN_X, 8, "carry", "smug", _SUITCASE, 1.1)
         case "having tea":
-            yield Person("Queen", _QUEEN_X - 10, 4, "carry", "calm", _CUP, 0.9)
+            yield Person("Queen", _QUEEN_X, 8, "carry", "calm", _CUP, 1.1)
         case "arrived":
             yield Person("Queen", _QUEEN_X, -26, "wave", "happy", scale=0.85, motion="bounce")
             yield Prop(_HORSE, _QUEEN_X, 10, 80, is_flipped=True, motion="bounce")
         case "jailed":
-            yield Person("Queen", _QUEEN_X, 4, "shrug", "suspicious", scale=0.9)
-            yield Shape(_CAGE, "slate", _QUEEN_X, width=3.5, motion="shake")
+            yield Person("Queen", _QUEEN_X - 12, 4, "shrug", "suspicious", scale=0.9)
+            yield Shape(_CAGE, "slate", _QUEEN_X - 12, width=3.5, motion="shake")
         case "pardoned":
-            yield Person("Queen", _QUEEN_X, 4, "cheer", "happy", scale=0.9, motion="bounce")
+            yield Person("Queen", _QUEEN_X - 24, 8, "cheer", "happy", scale=1.15, motion="bounce")
 
 
-def _auditor(tally: Mapping[str, int], x: float, *, is_over: bool) -> Iterator[Piece]:
+def _report(tally: Mapping[str, int], x: float) -> Iterator[Piece]:
     """Yield the auditor, behind an easel that has a box for each guard's answer."""
-    is_wrong = is_over and sum(tally.values()) != 1
-    pose: Pose = "cheer" if is_over else "stand"
-    mood: Mood = "shocked" if is_wrong else "happy" if is_over else "suspicious"
-    yield Person("Auditor", x, -30, pose, mood, scale=0.95)
+    yield Person("Auditor", x, -36, "cheer", "happy" if sum(tally.values()) == 1 else "shocked", scale=1.1)
     yield Shape("M-34 6l8-24M34 6l-8-24", "wood", x, width=6)
     yield Shape(box(0, -12, 104, 62, 6), "wood", x)
     for name, side in _SIDES.items():
         yield Shape(box(0, -17, 45, 52), "white", x + 24.5 * side)
-        if name in tally:
-            answer = _CROWN if tally[name] else _CROSS
-            yield Prop(answer, x + 24.5 * side, -24, 38, key=f"answer {name}", motion="bounce")
-    if is_wrong:
-        count = "Two crowns?!" if any(tally.values()) else "Stop, thief!"
-        yield Sign(count, x, -142, "bad", 22, turn=-3, motion="shake")
+        answer = _CROWN if tally[name] else _CROSS
+        yield Prop(answer, x + 24.5 * side, -24, 38, key=f"answer {name}", motion="bounce")
 
 
 def _cushion(x: float) -> Iterator[Piece]:
-    yield Shape(box(0, 6, 22, 46, 2) + box(0, 8, 38, 9), "stone", x)
-    yield Shape(disc(0, -44, 25, 9), "red", x)
+    yield Shape(box(0, 6, 22, 20, 2) + box(0, 8, 38, 9), "stone", x)
+    yield Shape(disc(0, -16, 25, 9), "red", x)
 
 
 def _guard(name: str, guard: Guard, *, is_watching_the_sky: bool, is_wrong: bool) -> Iterator[Piece]:
     side = _SIDES[name]
-    yield from _cushion(_CUSHION_X * side)
-    pose: Pose = "cheer" if is_watching_the_sky else "point" if guard.is_busy else "stand"
+    pose: Pose = "cheer" if is_watching_the_sky else "stand"
     mood: Mood = "sheepish" if is_wrong else "worried" if is_watching_the_sky or guard.is_busy else "calm"
     yield Person(_GUARDS[name], _GUARD_X * side, 8, pose, mood, is_flipped=side > 0)
-    if guard.says:
-        yield Sign(guard.says, 174 * side, -104, "speech", key=f"speech {name}")
     if guard.clock:
-        yield Sign(guard.clock, 174 * side, -142, "lamps", 22, key=f"clock {name}")
+        yield Sign(guard.clock, 180 * side, -116, "lamps", 26, key=f"clock {name}")
+    elif guard.says:
+        yield Sign(guard.says, 176 * side, -112, "speech", key=f"speech {name}")
