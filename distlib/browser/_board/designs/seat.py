@@ -149,7 +149,7 @@ _ENDINGS: dict[str, dict[str, Any]] = {
         ),
         "why": (
             "You saved the promise before sending it and never let it expire, so no crash or delay can break it. "
-            "Paxos does the same, but lets Ann ask for a newer slip that outranks Bob’s, in case he vanishes."
+            "And unlike in round 3, Bob can always ask for his slip again, so the seat can still be sold."
         ),
         "last_word": "So a promise only counts if it’s in writing. My lawyer did mention that.",
     },
@@ -177,7 +177,7 @@ _SAVES = (
 )
 _ERASURES = (
     Option("expired", "Erase after ten minutes", "Bob needs only seconds to book.", "timer"),
-    Option("sold", "Erase only when Bob books", "The seat may stay empty all night.", "ticket"),
+    Option("sold", "Erase only when Bob books", "The box office waits, however slow he is.", "ticket"),
     Option("warned", "Warn Bob, then erase", "If he’s slow, tell him not to use his slip.", "person"),
 )
 _PROMISE = (

@@ -51,8 +51,8 @@ def last_seat(ann: AnnIs, bob: BobIs, office: Office) -> Iterator[Piece]:
 def _shared_seat() -> Iterator[Piece]:
     yield from _seat(-90, tilt=-7)
     yield Person("Ann", -122, -22, "cheer", "shocked", _TICKET, 1.3, turn=80, motion="shake")
-    yield Person("Bob", -92, -24, "sit", "happy", _TICKET, 1.25, turn=-5, is_flipped=True)
-    yield Sign("Lumpy!", -182, -124, "speech", 18)
+    yield Person("Bob", -92, -24, "sit", "happy", _TICKET, 1.15, turn=-5, is_flipped=True)
+    yield Sign("Lumpy seat!", -102, -154, "speech", 18)
     yield Sign("Mmmph!", 8, -92, "speech", 20)
     yield Person("Usher", 160, 6, "shrug", "sheepish", scale=1.35, is_flipped=True)
 
