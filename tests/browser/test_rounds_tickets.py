@@ -5,6 +5,7 @@ from __future__ import annotations
 from distlib.browser._board.board import Board
 from distlib.browser._board.changes.puzzles import CHANGES
 from distlib.browser._board.displays.puzzles import DISPLAYS
+from distlib.browser._board.displays.tickets_state import office
 from distlib.puzzles import puzzle
 from tests.browser.moves import last_frame, note_and_win
 
@@ -26,7 +27,7 @@ def test_every_move_of_a_win_changes_the_status_line():
     for keys in ((READ, ANSWER, ANN_WRITES, SET), (READ, ANN_WRITES, ANSWER, SET), (READ, ANSWER, SET, ANN_WRITES)):
         notes = notes_during(*keys, BOB_WRITES)
         assert len(set(notes)) == len(notes)
-        assert notes[-1] == "Rex was counted, then erased."
+        assert notes[-1] == "Rex was listed, then erased."
 
 
 def test_the_status_line_says_why_the_other_orders_erase_nobody():
@@ -60,7 +61,7 @@ def test_anns_old_write_erases_dolly_only_between_her_new_read_and_her_new_write
 
 def test_dolly_is_the_second_rounds_only_victim():
     scenes = CHANGES[NAME][0].level(puzzle(NAME))["scenes"]
-    assert {scene["stake"]["note"] for scene in scenes if scene["won"]} == {"Dolly was counted, then erased."}
+    assert {scene["stake"]["note"] for scene in scenes if scene["won"]} == {"Dolly was listed, then erased."}
 
 
 def test_only_an_erased_rider_is_left_on_the_wheel_at_night():
@@ -92,11 +93,11 @@ def test_a_late_acknowledgement_stops_anns_retry():
     assert not [move for move in moves if move["key"].startswith("timer ann 1")]
 
 
-def test_the_tally_shows_only_a_number_so_it_looks_the_same_once_rex_is_erased():
+def test_bobs_write_replaces_rex_with_dolly_on_the_list():
     board = Board(display=DISPLAYS[NAME], **puzzle(NAME))
     steps = board._steps_of([*KEY_EXPIRES, READ, ANSWER, SET, ANN_WRITES, BOB_WRITES])[-2:]
     cards = [board.display.entries("disk", board.space.world(step.state)) for step in steps]
-    assert [[entry.text for entry in card] for card in cards] == [["1 rider"], ["1 rider"]]
+    assert [[entry.text for entry in card] for card in cards] == [["Rex"], ["Dolly"]]
 
 
 def test_a_ghost_rides_the_wheel_once_rex_is_counted_twice():
@@ -107,3 +108,10 @@ def test_a_ghost_rides_the_wheel_once_rex_is_counted_twice():
 def test_a_ghost_is_the_only_way_to_win_while_bob_waits_for_ann():
     scenes = CHANGES[NAME][1].level(puzzle(NAME))["scenes"]
     assert {scene["won"]["harm"] for scene in scenes if scene["won"]} == {"A ghost on the Ferris wheel"}
+
+
+def test_a_write_shows_the_whole_list_that_it_will_leave():
+    displays = (DISPLAYS[NAME], *(change.display for change in CHANGES[NAME]))
+    assert {each.message_from("ann", office.Write(1, 1)).text for each in displays} == {"Write: just Rex"}
+    longer = [each.message_from("ann", office.Write(3, 2)).text for each in displays]
+    assert longer == ["Write: list + Rex", "Write: Dolly, Rex", "Write: Rex, Rex"]

@@ -10,13 +10,12 @@ from distlib.browser._board.changes.change import Change
 from distlib.browser._board.display import Happening, Label, Stake
 from distlib.browser._board.displays.tickets import RIDERS, Tickets
 from distlib.browser._board.displays.tickets_state import aboard, office
-from distlib.browser._board.tableaux.fairground import Tally
 from distlib.node import CancelTimer, Save, Send, World
 
 mistakes: Any = import_module("distlib.consistency.leader_election.mistakes")
 
 GHOST = "A ghost on the Ferris wheel"
-"""The headline for a rider who is counted twice."""
+"""The headline for a rider who is listed twice."""
 
 
 class PromptDesk(office.Worker):  # type: ignore[misc]
@@ -120,12 +119,13 @@ class _Hotfix(Tickets):
 class _Reserving(_Hotfix):
     """Shows whose name the counter will accept next."""
 
-    goal = "Now get Dolly counted, then erased."
+    goal = "Now get Dolly on the list, then erased."
+    first_riders = ("Dolly",)
 
     def status(self, name: str, world: World) -> Label:
         node: Any = world.nodes[name]
         if name == "disk" and not self.harm(world):
-            return Label(f"only {node.reader.title()} may set it" if node.reader else "nobody may set it")
+            return Label(f"only {node.reader.title()} may write" if node.reader else "nobody may write")
         if name == "lock" and node.holder == "bob":
             return Label("Ann gets the next key")
         return super().status(name, world)
@@ -136,43 +136,39 @@ class _Reserving(_Hotfix):
             case "over":
                 return "Bob’s time is up, so the booth sends key 3 to Ann."
             case office.Granted() if not step.is_ignored:
-                return "Ann starts over by reading the tally."
+                return "Ann starts over by reading the list."
             case office.Read(token=token) if token > counter.newest:
-                return f"It answers {counter.count}. Now Ann is the last reader."
+                return "It sends her a copy. Now Ann is the last reader."
             case office.Read():
                 return "It has already answered that."
             case office.Write(token=token) if token != counter.written:
                 return self._explain_write(str(step.source), step.subject.count, counter)
         return super().explain(step)
 
-    def tally(self, world: World) -> Tally:
-        (counter,) = world.of(_ReservedCounter)
-        return Tally(counter.count, notice=f"{counter.reader.title()} only" if counter.reader else "Closed")
-
     def dead_end(self, world: World) -> str:
         if "bob" not in self.writers(world):
-            return "Bob is no longer the last reader, so Dolly can’t be counted."
-        return "Ann’s new write used up her turn, so the tally will refuse her old one."
+            return "Bob is no longer the last reader, so Dolly can’t be listed."
+        return "Ann’s new write used up her turn, so the list will refuse her old one."
 
     def _explain_write(self, desk: str, count: int, counter: Any) -> str:
         clerk = desk.title()
         if not counter.reader:
             return f"Boing! Each read allows one write, so {clerk} must read again."
         if desk != counter.reader:
-            return f"Boing! {counter.reader.title()} read last, so the tally refuses {clerk}’s write."
+            return f"Boing! {counter.reader.title()} read last, so the list refuses {clerk}’s write."
         if count <= counter.count:
-            return "It’s from Ann, and Ann read last. Her old “Set to 1” erases Dolly."
-        return f"{clerk} read last, so the write gets in. {RIDERS[desk]} is counted."
+            return "It’s from Ann, and Ann read last. Her old write says only “Rex”, so it erases Dolly."
+        return f"{clerk} read last, so the write gets in. {RIDERS[desk]} is listed."
 
     def stake(self, world: World) -> Stake:
         writers = self.writers(world)
         if len(writers) == len(RIDERS):
             return super().stake(world)
         if not writers:
-            return Stake("Dolly isn’t counted yet.", "wait")
+            return Stake("Dolly isn’t listed yet.", "wait")
         if writers[0] == "ann":
-            return Stake("Dolly was never counted, so she can’t be erased.", "wait")
-        return Stake("Dolly is counted, and enjoying the view.", "wait")
+            return Stake("Dolly was never listed, so she can’t be erased.", "wait")
+        return Stake("Dolly is listed, and enjoying the view.", "wait")
 
     def harm(self, world: World) -> str:
         return "" if office.nothing_lost(world) else "A pony among the stars"
@@ -210,7 +206,8 @@ def _is_counted_once(world: World) -> bool:
 class _Renewing(_Hotfix):
     """Shows Ann starting over with a new token while Bob waits."""
 
-    goal = "Get Rex counted twice."
+    goal = "Get Rex on the list twice."
+    first_riders = ("Rex",)
 
     def explain(self, step: Happening) -> str:
         counter: Any = step.before.nodes["disk"]
@@ -218,15 +215,17 @@ class _Renewing(_Hotfix):
             case "over":
                 return "The booth sends key 2 to Ann. Bob must wait, so he can’t erase Rex."
             case office.Granted() if step.name == "ann" and not step.is_ignored:
-                return "Ann hasn’t heard “Done!”, so she starts over by reading the tally."
+                return "Ann hasn’t heard “Done!”, so she starts over by reading the list."
             case office.Written() if step.name == "ann" and not step.is_ignored:
-                return "Now Ann knows that Rex is counted, so she stops and hands back the key."
+                return "Now Ann knows that Rex is listed, so she stops and hands back the key."
             case office.Read():
-                return f"It answers {counter.count}: just the number, without any names."
+                return "It answers “Rex”." if counter.count == 1 else super().explain(step)
+            case office.Count(count=1) if step.name == "ann" and not step.is_ignored:
+                return "Lots of dogs are called Rex, so Ann can’t tell that this one is hers."
             case office.Write(token=token, count=count) if step.source == "ann" and 0 < counter.written < token:
                 if count == counter.count:
-                    return "Ann read 0 both times, so she sets the tally to 1 again. No harm done."
-                return f"Key {token} is new, so the tally takes this for a new rider."
+                    return "Ann read an empty list both times, so she writes “Rex” again. No harm done."
+                return f"Key {token} is new, so the list takes this for a new rider."
         return super().explain(step)
 
     def stake(self, world: World) -> Stake:
@@ -235,23 +234,23 @@ class _Renewing(_Hotfix):
     def dead_end(self, world: World) -> str:
         ann: Any = world.nodes["ann"]
         if ann.done:
-            return "Ann has heard “Done!”, so she won’t count Rex again."
+            return "Ann has heard “Done!”, so she won’t add Rex again."
         if ("disk", "ann", office.Count(2, 0)) in world.in_flight:
-            return "Ann read 0 both times, so she can only set the tally to 1."
+            return "Ann read an empty list both times, so each write has only one Rex."
         return ""
 
     def _note(self, world: World) -> tuple[str, str]:
         ann: Any = world.nodes["ann"]
         counter: Any = world.nodes["disk"]
         if self.harm(world):
-            return "Rex counts as two. Staff will hunt a ghost all night.", "bad"
+            return "Staff will hunt for the second Rex all night.", "bad"
         if counter.count == len(RIDERS):
-            return "Rex and Dolly are counted once each.", "good"
+            return "Rex and Dolly are listed once each.", "good"
         if ann.done:
-            return "Ann knows that Rex is counted, so she has stopped.", "good"
+            return "Ann knows that Rex is listed, so she has stopped.", "good"
         if counter.count:
-            return "Rex is counted, but Ann doesn’t know that yet.", "wait"
-        return "Rex isn’t counted yet, and Bob is waiting.", "wait"
+            return "Rex is listed, but Ann doesn’t know that yet.", "wait"
+        return "Rex isn’t listed yet, and Bob is waiting.", "wait"
 
     def harm(self, world: World) -> str:
         return "" if _is_counted_once(world) else GHOST
@@ -264,12 +263,12 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             boast="Ann’s write sneaked in after Bob’s read? Go on, try that again.",
             last_word="But it was from Ann! I know her handwriting.",
             star=0,
-            rule="The tally now checks who is writing, not keys. Whoever read it last may set it, once.",
-            so_far="Ann read the tally, then Bob did. Both writes are in flight. Ann is next in line for a key.",
-            hint="Ann’s “Set to 1” can wait. Will she ever be the last reader again?",
+            rule="The list now ignores keys. It accepts one write from the person who read it last.",
+            so_far="Ann read the list, then Bob did. Both writes are in flight. Ann is next in line for a key.",
+            hint="Ann’s write can wait. Will she ever be the last reader again?",
             why=(
-                "Ann’s old “Set to 1” arrived after her new read, so it got in and erased Dolly. The tally checked "
-                "her name, which never changes. Only a fencing token, the key’s number, tells her two turns apart."
+                "Ann’s old write arrived after her new read, so it got in and erased Dolly. The list checked "
+                "only who sent it. It takes a fencing token, the key’s number, to tell her two turns apart."
             ),
             display=_Reserving(),
             arguments=_both_are_writing(),
@@ -280,11 +279,12 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             last_word="Nobody was erased. In fact, we’ve gained a dog.",
             star=1,
             rule="Bob now waits until Ann has finished. If her key expires, she gets a new one and starts over.",
-            so_far="The tally checks keys again. Ann’s write, which adds Rex, is in flight.",
-            hint="Only “Done!” tells Ann that Rex is counted. What will she read if she starts over without it?",
+            so_far="The list checks keys again. Ann’s write, which adds Rex, is in flight.",
+            hint="Only “Done!” tells Ann that Rex is listed. What will she read if she starts over without it?",
             why=(
-                "Ann didn’t hear that Rex was counted, so she started over and added him again. Her retry had a "
-                "new key, so the tally took it for a new rider. A lock doesn’t make a retry safe."
+                "You kept “Done!” from Ann, so she started over, took the listed Rex for another dog, and added hers. "
+                "Her retry had a new key, so the list accepted it. A lock doesn’t make a retry idempotent (safe to "
+                "repeat)."
             ),
             display=_Renewing(),
             arguments={

@@ -87,23 +87,28 @@ class _Designed(Tickets):
 
     triumph = "Everyone gets home"
 
+    def __init__(self, first_riders: tuple[str, ...]) -> None:
+        super().__init__()
+        self.first_riders = first_riders
+
     def message(self, message: Any) -> Label:
         if isinstance(message, _Expired):
             return Label(f"Key {message.token} has expired", "bad")
         return super().message(message)
 
     def message_from(self, source: str, message: Any) -> Label:
-        label = self.message(message)
-        return label._replace(detail=f"{RIDERS[source]}’s ticket") if isinstance(message, office.Write) else label
+        label = super().message_from(source, message)
+        is_write = isinstance(message, office.Write)
+        return label._replace(detail=f"key {message.token}, {RIDERS[source]}’s ticket") if is_write else label
 
     def status(self, name: str, world: World) -> Label:
         if name in RIDERS and self._are_both_counted(world):
-            return Label("rider counted", "good")
+            return Label("rider listed", "good")
         return super().status(name, world)
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
         if name in RIDERS and self._are_both_counted(world):
-            return [rider(name, "{} is counted", shade=2)]
+            return [rider(name, "{} is listed", shade=2)]
         return super().entries(name, world)
 
     def ending(self, world: World) -> Ending:
@@ -121,7 +126,7 @@ class _Designed(Tickets):
     def stake(self, world: World) -> Stake:
         if _nobody_counted_twice(world):
             return super().stake(world)
-        return Stake("Rex was counted twice.", "bad")
+        return Stake("Rex was listed twice.", "bad")
 
     def harm(self, world: World) -> str:
         return super().harm(world) if _nobody_counted_twice(world) else GHOST
@@ -132,73 +137,73 @@ def _lost_update(so_far: str, late_write: str) -> dict[str, Any]:
     return {
         "so_far": so_far,
         "script": (
-            Move("deliver bob>disk Read", "It answers 0, just as it did for Ann."),
+            Move("deliver bob>disk Read", "It answers “empty”, just as it did for Ann."),
             Move("deliver ann>disk Write", late_write),
-            Move("deliver disk>bob Count", "Bob works out 0 + Dolly = 1."),
-            Move("deliver bob>disk Write", "His key is the newest, but his count is stale, so he erases Rex."),
+            Move("deliver disk>bob Count", "Bob adds Dolly to his empty copy of the list."),
+            Move("deliver bob>disk Write", "His key is the newest, but his copy is stale, so he erases Rex."),
         ),
     }
 
 
-_SO_FAR = "Ann’s key 1 has expired with her “Set to 1” still in flight. Bob has key 2."
+_SO_FAR = "Ann’s key 1 has expired with her write still in flight. Bob has key 2."
 
 
 def _story(fence: str, repeat: str) -> dict[str, Any]:
     """Return the engineer's attack on a design, and its explanation."""
     if fence == "write":
         return {
-            **_lost_update(_SO_FAR, "Bob hasn’t set the tally yet, so Ann’s write gets in."),
-            "why": "Ann’s late write can land after Bob reads 0 but before he sets the tally, so his write erases Rex.",
+            **_lost_update(_SO_FAR, "Bob hasn’t written the list yet, so Ann’s write gets in."),
+            "why": "Ann’s late write can land between Bob’s read and Bob’s write, so he erases Rex.",
             "last_word": "That was my design from round 1. I’m touched.",
         }
     if fence == "expiry":
         return {
             **_lost_update(
                 f"{_SO_FAR} The booth’s warning is delayed.",
-                "The warning hasn’t reached the tally, so Ann’s write gets in.",
+                "The warning hasn’t reached the list, so Ann’s write gets in.",
             ),
             "why": (
                 "The booth’s warning is a message too, so it can be late. Until it arrives, Ann’s write can still "
-                "land just after Bob has read 0, and then he erases Rex."
+                "land just after Bob has read an empty list, and then he erases Rex."
             ),
             "last_word": "An urgent warning! I’ve put it somewhere very safe.",
         }
     if repeat == "token":
         bobs_turn = ("bob>disk Read", "disk>bob Count", "bob>disk Write", "disk>bob Written")
         return {
-            "so_far": "Both riders are counted, but the engineer has lost the “Done!” that was meant for Ann.",
+            "so_far": "Both riders are listed, but the engineer has lost the “Done!” that was meant for Ann.",
             "script": (
                 Move("deliver ann>disk Write"),
                 Move("lose disk>ann Written"),
                 *(Move(f"deliver {key}") for key in bobs_turn),
                 Move("deliver bob>lock Release", "Ann’s key expired before she finished, so she gets another turn."),
-                Move("deliver lock>ann Granted", "She doesn’t know that Rex is counted, so she starts over."),
-                Move("deliver ann>disk Read", "It answers 2, which already includes Rex."),
-                Move("deliver disk>ann Count", "Ann works out 2 + Rex = 3."),
-                Move("deliver ann>disk Write(token 3", "Key 3 hasn’t set the tally before, so the write gets in."),
+                Move("deliver lock>ann Granted", "She doesn’t know that Rex is listed, so she starts over."),
+                Move("deliver ann>disk Read", "It answers “Rex, Dolly”."),
+                Move("deliver disk>ann Count", "Lots of dogs are called Rex, so Ann adds hers."),
+                Move("deliver ann>disk Write(token 3", "Key 3 hasn’t written the list before, so the write gets in."),
             ),
             "why": (
-                "If Ann never hears “Done!”, she tries again with a new key. The tally hasn’t seen that key, "
-                "so it counts Rex a second time."
+                "If Ann never hears “Done!”, she tries again with a new key. The list hasn’t seen that key, "
+                "so it accepts Rex a second time."
             ),
             "last_word": "Lovely fencing. Ghosts go straight through it.",
         }
     return {
         "so_far": _SO_FAR,
         "script": (
-            Move("deliver bob>disk Read", "It answers 0, and shuts out key 1 from this moment on."),
+            Move("deliver bob>disk Read", "It answers “empty”, and shuts out key 1 from this moment on."),
             Move("deliver ann>disk Write", "Boing! Your old trick fails, because Bob’s read has shut out key 1."),
-            Move("deliver disk>bob Count", "That 0 is still true. Bob works out 0 + Dolly = 1."),
-            Move("deliver bob>disk Write", "Dolly is counted, and nobody is erased."),
+            Move("deliver disk>bob Count", "The list really is still empty. Bob adds Dolly."),
+            Move("deliver bob>disk Write", "Dolly is listed, and nobody is erased."),
             Move("timer lock", "Bob’s time is up, so the booth gives Ann another turn."),
-            Move("deliver lock>ann Granted", "She starts over by reading the tally."),
-            Move("deliver ann>disk Read", "It answers 1, which is Dolly."),
-            Move("deliver disk>ann Count", "Ann works out 1 + Rex = 2."),
-            Move("deliver ann>disk Write(token 3", "The tally hasn’t accepted Rex’s ticket yet, so that makes 2."),
+            Move("deliver lock>ann Granted", "She starts over by reading the list."),
+            Move("deliver ann>disk Read", "It answers “Dolly”."),
+            Move("deliver disk>ann Count", "Ann adds Rex after Dolly."),
+            Move("deliver ann>disk Write(token 3", "The list hasn’t accepted Rex’s ticket yet, so he gets on."),
         ),
         "why": (
-            "The tally notes Bob’s fencing token as soon as he reads, so no older key can slip a write in. "
-            "A retry may have a new key, but it has the same ticket (a request ID), so nobody is counted twice."
+            "The list notes Bob’s fencing token as soon as he reads, so no older key can slip a write in. "
+            "A retry may have a new key, but it has the same ticket (a request ID), so nobody is listed twice."
         ),
         "last_word": "Fencing on reads as well as writes. I did supply half of that.",
     }
@@ -218,36 +223,37 @@ def _draft(fence: str, repeat: str) -> Draft:
         "start": start,
         "always": {"nothing lost": office.nothing_lost, "nobody counted twice": _nobody_counted_twice},
     }
-    return Draft(display=_Designed(), arguments=arguments, **_story(fence, repeat))
+    display = _Designed(("Dolly",) if repeat == "job" else ("Rex", "Dolly"))
+    return Draft(display=display, arguments=arguments, **_story(fence, repeat))
 
 
 _FENCES = (
     Option("expiry", "Fence when the booth warns", "Its “Key 1 has expired” message shuts out key 1.", "timer"),
-    Option("read", "Fence when Bob reads", "His “How many riders?” shuts out key 1.", "lens"),
-    Option("write", "Fence when Bob writes", "His “Set to 1” shuts out key 1.", "disk"),
+    Option("read", "Fence when Bob reads", "His read with key 2 shuts out key 1.", "lens"),
+    Option("write", "Fence when Bob writes", "His write with key 2 shuts out key 1.", "disk"),
 )
 _LATE_WRITE = (
-    Panel("ann/calm snail", "Ann’s “Set to 1”, sent with key 1, is crawling along."),
+    Panel("ann/calm snail", "Ann’s write, sent with key 1, is crawling along."),
     Panel("@lock alarm-clock", "Time’s up! The booth lends key 2 to Bob."),
-    Panel("bob/happy horse", "Bob will read the tally, add Dolly, and write it back."),
+    Panel("bob/happy horse", "Bob will read the list, add Dolly, and write it back."),
 )
 _REPEATS = (
-    Option("token", "Accept each key once", "The tally ignores a second write with the same key.", "lock"),
+    Option("token", "Accept each key once", "The list ignores a second write with the same key.", "lock"),
     Option("job", "Accept each ticket once", "Each rider has one ticket, which is sent with the write.", "ticket"),
 )
 _RETRY = (
-    Panel("ann/happy dog-face", "Ann puts Rex on the tally."),
-    Panel("-envelope", "The tally’s “Done!” blows away."),
+    Panel("ann/happy dog-face", "Ann puts Rex on the list."),
+    Panel("-envelope", "The list’s “Done!” blows away."),
     Panel("ann/worried hourglass-not-done", "Ann waits, and waits, and at last tries again."),
 )
 
 BLUEPRINTS = {
     "a lock with fencing tokens": Blueprint(
-        goal="Count Rex and Dolly: nobody stranded, and no ghosts.",
+        goal="List Rex and Dolly: nobody stranded, and no ghosts.",
         premise="Bob won’t wait for ever, so he’s next if Ann’s key expires. She starts over later, with a new key.",
         decisions=(
-            Decision("fence", "When does the tally shut out key 1?", _FENCES, _LATE_WRITE),
-            Decision("repeat", "How does the tally spot a retry?", _REPEATS, _RETRY),
+            Decision("fence", "When does the list shut out key 1?", _FENCES, _LATE_WRITE),
+            Decision("repeat", "How does the list spot a retry?", _REPEATS, _RETRY),
         ),
         draft=_draft,
         is_done=office.all_done,

@@ -113,7 +113,7 @@ TAKEAWAYS = {
     ),
     "a lock with fencing tokens": Takeaway(
         "Fencing tokens",
-        "A key that expires is a lease, and its number is a fencing token. The booth is a lock service, and the tally "
+        "A key that expires is a lease, and its number is a fencing token. The booth is a lock service, and the list "
         "is storage. If a write depends on a read, storage must reject older tokens from that read on. A retry may "
         "have a new token, so each request also needs its own ID, like a rider’s ticket.",
         farewell="My office key has stopped working. I see that yours has a higher number.",

@@ -1,7 +1,7 @@
-"""The puzzle about fencing tokens, told as two attendants who count the riders on a Ferris wheel.
+"""The puzzle about fencing tokens, told as two attendants who list the riders on a Ferris wheel.
 
-The lock is a booth that lends keys, and the counter is a tally of riders. A lease is a key, and its token is the number
-on that key: "key 1" or "key 2".
+The lock is a booth that lends keys. A lease is a key, and its token is the number on that key: "key 1" or "key 2". The
+counter is shown as a list with that many riders' names, so that the only numbers on the board are tokens.
 """
 
 from __future__ import annotations
@@ -24,13 +24,13 @@ from distlib.browser._board.displays.tickets_state import (
     wants_lock,
     was_accepted,
 )
-from distlib.browser._board.tableaux.fairground import Attendant, Ending, Tally, fairground
+from distlib.browser._board.tableaux.fairground import Attendant, Ending, fairground
 from distlib.browser._board.tableaux.pieces import Piece
 from distlib.node import World
 
 _OTHER = {"ann": "bob", "bob": "ann"}
 RIDERS = {"ann": "Rex", "bob": "Dolly"}
-"""The rider that each desk must count."""
+"""The rider that each desk must add."""
 _SECOND_KEY = 2
 _PICTURES = {"ann": "puppy", "bob": "pony"}
 
@@ -39,15 +39,6 @@ def _routine(name: str) -> tuple[str, ...]:
     """Return the moves with which a desk gets the lock, reads the counter and sends its write."""
     links = (f"{name}>lock", f"lock>{name}", f"{name}>disk", f"disk>{name}")
     return (*(f"deliver {link}" for link in links), f"timer {name}")
-
-
-def _riders(count: int) -> str:
-    return "1 rider" if count == 1 else f"{count} riders"
-
-
-def _sum(desk: str, value: int) -> str:
-    """Return the sum that a desk works out after reading `value`."""
-    return f"{value} + {RIDERS[desk]} = {value + 1}"
 
 
 def rider(desk: str, text: str = "{}", *, shade: int = 0, is_firm: bool = True) -> Entry:
@@ -61,12 +52,14 @@ class Tickets(Story):
     top = ("ann", "bob")
     scenery = "fairground"
     acted_out = ("ann", "bob", "lock", "disk")
-    names: ClassVar = {"ann": "Ann", "bob": "Bob", "lock": "Key booth", "disk": "Rider tally"}
+    names: ClassVar = {"ann": "Ann", "bob": "Bob", "lock": "Key booth", "disk": "Rider list"}
     symbols: ClassVar = {"ann": "person", "bob": "person", "lock": "shop", "disk": "page"}
+    first_riders: tuple[str, ...] = ()
+    """The names with which the list begins, if every run agrees on them. A message holds only the list's length."""
 
     def timer(self, name: str, timer: Hashable) -> str:
         if isinstance(timer, int):  # a desk names this timer after the value that it read
-            return f"Let {name.title()} write {timer + 1}"
+            return f"Add {RIDERS[name]}"
         return "Expire the key" if name == "lock" else ""  # a desk's retry would only do what “Resend” does
 
     def action(self, name: str, timer: Hashable, world: World) -> str:
@@ -84,7 +77,7 @@ class Tickets(Story):
         if name == "disk" and node.newest > 1:
             return Label("refuses key 1" if node.newest == _SECOND_KEY else "refuses older keys")
         if name == "disk":
-            return Label("set with key 1" if node.written else "")
+            return Label("written with key 1" if node.written else "")
         if self.is_erased(name, world):
             return Label(f"can’t find {RIDERS[name]}", "bad")
         if node.done:
@@ -96,38 +89,34 @@ class Tickets(Story):
         return Label(f"has key {node.token}")
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        """Show who has the key, the number on the tally, or a desk's rider and its new count."""
+        """Show who has the key, the names on the list, or the list that a desk means to write."""
         node: Any = world.nodes[name]
         if name == "lock":
             text = f"{node.holder.title()} has key {node.token}" if node.holder else "No key is out"
             return [Entry(text, shade=3, is_firm=bool(node.holder), symbol="lock")]
         if name == "disk":
-            return [Entry(_riders(node.count), shade=2, symbol="page")]
+            return [Entry(", ".join(self._listed(world)) or "Empty", shade=2, symbol="page")]
         if self.is_erased(name, world):
             return [rider(name, "{} is erased!", shade=4)]
         if node.done:  # a desk knows only once the counter's reply has arrived
-            return [rider(name, "{} is counted", shade=2)]
+            return [rider(name, "{} is listed", shade=2)]
         if (value := self.value_read(name, world)) is not None:
-            return [rider(name, _sum(name, value))]
-        return [rider(name, "Must count {}", is_firm=False)]
+            return [rider(name, f"New list: {', '.join(self._written_by(name, value, world))}")]
+        return [rider(name, "Must add {}", is_firm=False)]
 
     def tableau(self, world: World) -> Iterable[Piece]:
-        riders = [RIDERS[desk] for desk in dict.fromkeys(self.writers(world))]
-        ghosts = ["Ghost"] * (tally_of(world) - len(riders))
-        ending = self.ending(world)
-        if ending == "stranded":
-            riders = [rider for desk, rider in RIDERS.items() if self.is_erased(desk, world)]
         attendants = [self._attendant(desk, world) for desk in RIDERS]
-        seated = ghosts if ending == "haunted" else riders + ghosts
-        return fairground(attendants, self.tally(world), self._counted(world), seated, ending)
+        erased = [rider for desk, rider in RIDERS.items() if self.is_erased(desk, world)]
+        return fairground(attendants, self._listed(world), erased, self.ending(world))
 
-    def _counted(self, world: World) -> Sequence[str]:
-        """Return the riders that the counter's value stands for, repeating a rider who was counted twice."""
+    def _listed(self, world: World) -> Sequence[str]:
+        """Return the names that the counter's value stands for: those in the last write that it accepted."""
         writers = self.writers(world)
-        desks = [desk for desk in dict.fromkeys(writers) if not self.is_erased(desk, world)]
-        while len(desks) < tally_of(world):
-            desks.append(max(writers, key=writers.count))
-        return [RIDERS[desk] for desk in desks]
+        return self._written_by(writers[-1], tally_of(world) - 1, world) if writers else []
+
+    def _written_by(self, desk: str, value: int, world: World) -> Sequence[str]:
+        """Return the names that a desk writes after reading a list of `value` names."""
+        return [RIDERS[each] for each in (*self.writers(world)[:value], desk)]
 
     def _attendant(self, name: str, world: World) -> Attendant:
         desk: Any = world.nodes[name]
@@ -136,11 +125,6 @@ class Tickets(Story):
         is_accepted = ("disk", name, office.Written(key)) in world.in_flight
         belief = None if is_accepted else self.value_read(name, world)
         return Attendant(name.title(), key, has_expired(name, world), belief, bool(desk.done), is_refused)
-
-    def tally(self, world: World) -> Tally:
-        """Return the counter's part in the tableau."""
-        counter: Any = world.nodes["disk"]
-        return Tally(counter.count, fenced_key=max(counter.newest - 1, 0))
 
     def ending(self, world: World) -> Ending:
         """Return how the day ends in the tableau, or an empty string while the wheel is still turning."""
@@ -155,23 +139,32 @@ class Tickets(Story):
         if isinstance(message, office.Acquire):
             return Label("A key, please")
         key = f"key\N{NO-BREAK SPACE}{message.token}"
-        # The tokens that decide the outcome are in the main text, which is all that the diagram shows.
         match message:
             case office.Granted():
                 return Label(f"You have {key}")
             case office.Read():
-                return Label(f"How many riders? ({key})")
+                return Label("Read the list", detail=f"with {key}")
             case office.Write():
-                return Label(f"Set to {message.count} ({key})", "wait")
+                return Label("Write the list", "wait", detail=f"with {key}")
+            case office.Count(count=0):
+                return Label("The list is empty")
+            case office.Count(count=length) if length <= len(self.first_riders):
+                return Label(f"On the list: {', '.join(self.first_riders[:length])}")
             case office.Count():
-                return Label(f"{_riders(message.count)} so far")
+                return Label("Here’s the list")
             case office.Refused():
                 return Label("Too late!", "bad")
         return Label("Done!", "good") if isinstance(message, office.Written) else Label(f"Key {message.token} is back")
 
     def message_from(self, source: str, message: Any) -> Label:
         label = self.message(message)
-        return label._replace(detail=_sum(source, message.count - 1)) if isinstance(message, office.Write) else label
+        if not isinstance(message, office.Write):
+            return label
+        earlier = self.first_riders[: message.count - 1]
+        if len(earlier) < message.count - 1:
+            return label._replace(text=f"Write: list + {RIDERS[source]}")
+        names = ", ".join((*earlier, RIDERS[source]))
+        return label._replace(text=f"Write: {names}" if earlier else f"Write: just {names}")
 
     def explain(self, step: Happening) -> str:
         if step.name == "lock":
@@ -182,14 +175,14 @@ class Tickets(Story):
 
     def stake(self, world: World) -> Stake:
         if not office.nothing_lost(world):
-            return Stake(f"{RIDERS[_OTHER[self.writers(world)[-1]]]} was counted, then erased.", "bad")
+            return Stake(f"{RIDERS[_OTHER[self.writers(world)[-1]]]} was listed, then erased.", "bad")
         if tally_of(world) > aboard(world):
-            return Stake("One rider was counted twice, but nobody was erased.", "wait")
+            return Stake("One rider was listed twice, but nobody was erased.", "wait")
         if tally_of(world) == len(_OTHER):
-            return Stake("Rex and Dolly are counted, and will get home tonight.")
+            return Stake("Rex and Dolly are listed, and will get home tonight.")
         if tally_of(world):
-            return Stake(f"Only {RIDERS[self.writers(world)[-1]]} is counted so far.", "wait")
-        return Stake("Nobody is counted yet.", "wait")
+            return Stake(f"Only {RIDERS[self.writers(world)[-1]]} is listed so far.", "wait")
+        return Stake("Nobody is listed yet.", "wait")
 
     def harm(self, world: World) -> str:
         return "" if office.nothing_lost(world) else "Stranded on the Ferris wheel"
@@ -219,12 +212,12 @@ class _LateWrite(Tickets):
 
     title = "A lock with fencing tokens"
     story = (
-        "At closing time, only riders on the tally get off the Ferris wheel. "
+        "At closing time, only riders on the list get off the Ferris wheel. "
         "Ann must add Rex, and Bob must add Dolly the pony. They take turns, using numbered keys that expire. "
-        "Once the tally accepts a write with key 2, it refuses key 1."
+        "Once the list accepts a write with key 2, it refuses key 1."
     )
-    goal = "Get Rex the dog counted, then erased."
-    normal = "The booth lends Ann a key, and then Bob. Each reads the tally and sets it one higher."
+    goal = "Get Rex the dog on the list, then erased."
+    normal = "The booth lends Ann a key, and then Bob. Each reads the list, adds a name and writes it back."
     normal_moves = (
         *_routine("ann"),
         *("deliver ann>disk Write", "deliver disk>ann Written", "deliver ann>lock Release"),
@@ -232,32 +225,32 @@ class _LateWrite(Tickets):
         "deliver bob>disk Write",
     )
     prelude = _routine("ann")
-    opening = "To add a rider, borrow a key, read the tally, add 1 and write it. Ann’s write for Rex is in flight."
+    opening = "To add a rider, borrow a key, read the list, then rewrite it. Ann’s write for Rex is in flight."
     experiments = (
         Experiment(
             "Yesterday’s key",
-            "Get the tally to refuse a write.",
-            "That’s fencing: once a newer key has set the tally, older keys can’t set it.",
+            "Get the list to refuse a write.",
+            "That’s fencing: once a newer key has written the list, older keys can’t.",
             is_fenced_out,
         ),
         Experiment(
             "Room for two",
-            "Get both riders counted.",
+            "Get both riders listed.",
             "The second read came after the first write, so nobody was erased.",
             lambda step: (tally_of(step.before), tally_of(step.after)) == (1, 2),
         ),
         Experiment(
             "Yes, and also no",
-            "Get the tally to accept a write, and later refuse the very same one.",
-            "“Too late!” doesn’t prove that a write failed. If Ann starts over, she’ll count Rex twice.",
+            "Get the list to accept a write, and later refuse the very same one.",
+            "“Too late!” doesn’t prove that a write failed. If Ann starts over, she’ll add Rex twice.",
             lambda step: is_fenced_out(step) and was_accepted(step),
         ),
     )
-    hint = "Bob erases Rex if he reads 0 and Rex is counted after that. When must Ann’s “Set to 1” arrive?"
+    hint = "Bob erases Rex if he reads the list before Rex is on it. When must Ann’s write arrive?"
     on_loss = "A write that never arrives erases nobody: its sender gets no “Done!” and can retry."
     why = (
-        "Ann’s late write landed after Bob had read 0 riders, so his write erased Rex. A key’s number is a fencing "
-        "token, which lets the tally refuse older keys. But the tally noted Bob’s token only when he wrote."
+        "You let Ann’s late write land after Bob had read an empty list, so his write erased Rex. A key’s number is "
+        "a fencing token, which lets the list refuse older keys. But the list noted Bob’s token only when he wrote."
     )
     boast = "Erase Rex? Not with my numbered keys."
     last_word = "He’s getting a much longer ride, at no extra charge."
@@ -281,9 +274,7 @@ class _LateWrite(Tickets):
             if can_erase(other, step.after):
                 return f"No write has used a newer key, so this late one gets in. Nobody tells {other.title()}."
         if isinstance(step.subject, office.Count) and not step.is_ignored and step.subject.count < tally_of(step.after):
-            return (
-                f"That answer is stale, but {step.name.title()} believes it. Tap the yellow button to send the write."
-            )
+            return f"That answer is stale, but {step.name.title()} believes it. Tap “Add {RIDERS[step.name]}”."
         return super().explain(step)
 
     def stake(self, world: World) -> Stake:
@@ -303,25 +294,25 @@ class _LateWrite(Tickets):
         second = _OTHER[self.writers(world)[0]]
         is_misled = any(("disk", second, office.Count(key, 0)) in world.in_flight for key in range(lock.token + 1))
         if second == "bob" and not is_misled:
-            return "Rex was counted before Bob read the tally, so Bob’s count includes him."
+            return "Rex was listed before Bob read the list, so Bob’s write includes him."
         if counter.written >= _SECOND_KEY:
-            return "The tally accepted a write with key 2, so it refuses key 1."
-        return "The tally won’t accept any more writes based on a stale count."
+            return "The list accepted a write with key 2, so it refuses key 1."
+        return "The list won’t accept any more writes based on a stale read."
 
     def _before_any_write(self, world: World) -> str:
         """Say what the desks believe while the counter is at 0."""
         if all(is_writing(name, world) for name in _OTHER):
-            return "Ann and Bob have both sent “Set to 1”."
+            return "Ann and Bob have both sent their writes."
         if all(self.value_read(name, world) == 0 for name in _OTHER):
-            return "Ann and Bob both think that the count is 0."
+            return "Ann and Bob both think that the list is empty."
         if all(0 in answers_to(name, world) for name in _OTHER):
-            return "Two riders, and the tally has said “0” twice."
+            return "The list has answered “empty” twice."
         if has_expired("ann", world):
             return "Ann’s key has expired, but she carries on."
-        return "Rex isn’t on the tally yet."
+        return "Rex isn’t on the list yet."
 
     def _after_a_write(self, world: World) -> str:
-        """Say whether the second desk's write would erase the rider who has been counted."""
+        """Say whether the second desk's write would erase the rider who has been listed."""
         first = self.writers(world)[-1]
         second = _OTHER[first]
         counted, clerk = RIDERS[first], second.title()
@@ -329,14 +320,14 @@ class _LateWrite(Tickets):
         if value == 1 or answers == {1}:
             return f"{clerk}’s read included {counted}, so {counted} is safe."
         if not answers:
-            return f"{counted} is counted, and {clerk}’s read will see that."
+            return f"{counted} is listed, and {clerk}’s read will see that."
         if not can_erase(second, world):
             return f"Nobody is erased: {clerk} will be refused and will retry."
         if is_writing(second, world):
-            return f"The count is already 1, and {clerk} says “Set to 1”…"
+            return f"{counted} is listed, but missing from {clerk}’s write…"
         if value is None:
-            return f"The count is 1, but the reply to {clerk} says 0."
-        return f"The count is 1, but {clerk} still thinks it’s 0."
+            return f"{counted} is listed, but the reply to {clerk} says “empty”."
+        return f"{counted} is listed, but {clerk} thinks nobody is."
 
 
 def _explain_lock(step: Happening) -> str:
@@ -359,17 +350,18 @@ def _explain_desk(step: Happening) -> str:
     clerk = step.name.title()
     match step.subject:
         case office.Granted():
-            return f"{clerk} starts by reading the tally."
-        case office.Count(count=value):
-            return f"{clerk} works out {_sum(step.name, value)}, and will write that when you tap the yellow button."
+            return f"{clerk} starts by reading the list."
+        case office.Count():
+            return (
+                f"{clerk} now has a copy of the list. Tap “Add {RIDERS[step.name]}” to write it back with the new name."
+            )
         case office.Written():
             return f"{clerk} has finished, and hands back the key."
         case office.Refused():
-            return f"{clerk} will start again with a new key, and read the tally first."
+            return f"{clerk} will start again with a new key, and read the list first."
         case "again":
             return f"The booth keeps no waiting list, so {clerk} sends a new request."
-    saw = step.subject  # a desk names its remaining timer after the value that it read
-    return f"{clerk}’s “Set to {saw + 1}” will replace whatever is on the tally."
+    return f"{clerk}’s write will replace the whole list, whatever is on it by then."
 
 
 def _explain_counter(step: Happening) -> str:
@@ -377,20 +369,20 @@ def _explain_counter(step: Happening) -> str:
     request, clerk = step.subject, str(step.source).title()
     if isinstance(request, office.Read):
         if counter.count:
-            return f"It answers {counter.count}, so {clerk}’s write will include the rider already counted."
+            return f"It sends a copy, so {clerk}’s write will keep every name that’s already there."
         if request.token > 1:
-            return f"It answers 0. Nothing has been set yet, and {clerk} is only looking."
-        return "It answers 0, because no rider has been counted yet."
+            return f"It answers “empty”. {clerk} is only reading, so it takes no note of the key."
+        return "It answers “empty”, because no rider has been listed yet."
     if is_fenced_out(step):
-        return f"Boing! Key {request.token} is too old to set the tally. Nobody is erased, and {clerk} must retry."
+        return f"Boing! Key {request.token} is too old to write the list. Nobody is erased, and {clerk} must retry."
     if request.token == counter.written:
         return "It has seen this write before, so it only repeats its answer."
     if request.count <= counter.count:
         new, old = RIDERS[str(step.source)], RIDERS[_OTHER[str(step.source)]]
-        return f"Key {request.token} is the newest, so the tally obeys: {new} replaces {old}."
+        return f"Key {request.token} is the newest, so the list obeys: {new} replaces {old}."
     if has_expired(str(step.source), step.before):
         return f"{clerk}’s key has expired, but no write has used a newer one, so this write gets in."
-    return f"{RIDERS[str(step.source)]} is counted. No older key can set the tally now."
+    return f"{RIDERS[str(step.source)]} is listed. No older key can write the list now."
 
 
 DISPLAYS: dict[str, Display] = {"a lock with fencing tokens": _LateWrite()}

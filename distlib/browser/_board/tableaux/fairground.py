@@ -1,4 +1,4 @@
-"""The fairground: a Ferris wheel, its riders, the tally on its hub, and two attendants with numbered keys."""
+"""The fairground: a Ferris wheel, its riders, the rider list, and two attendants with numbered keys."""
 
 from __future__ import annotations
 
@@ -6,13 +6,13 @@ from collections.abc import Iterator, Sequence
 from math import cos, radians, sin
 from typing import Literal, NamedTuple, TypeAlias
 
-from distlib.browser._board.tableaux.pieces import Colour, Mood, Person, Piece, Prop, Shape, Sign, disc, picture
+from distlib.browser._board.tableaux.pieces import Colour, Mood, Person, Piece, Prop, Shape, Sign, box, disc, picture
 
 Ending: TypeAlias = Literal["", "stranded", "haunted", "home"]
 
 
 class Attendant(NamedTuple):
-    """Ann or Bob. `key` is the number on the attendant's key, or 0, and `belief` is the count that they have read."""
+    """Ann or Bob. `key` is the number on the attendant's key, or 0, and `belief` is how many names they have read."""
 
     name: str
     key: int
@@ -22,24 +22,16 @@ class Attendant(NamedTuple):
     is_refused: bool
 
 
-class Tally(NamedTuple):
-    """The counter, which either shuts out every key up to `fenced_key` or shows a `notice`."""
-
-    value: int
-    fenced_key: int = 0
-    notice: str = ""
-
-
-_GHOST, _TORCH = picture("ghost"), picture("flashlight")
 _BALLOON, _SAUCER = picture("balloon"), picture("flying-saucer")
 _ON_FOOT = {"Rex": picture("dog"), "Dolly": picture("horse")}
-_SEATED = {"Rex": picture("dog-face"), "Dolly": picture("horse-face"), "Ghost": _GHOST}
+_SEATED = {"Rex": picture("dog-face"), "Dolly": picture("horse-face"), "Ghost": picture("ghost")}
 _CRIES = {"Rex": "Awoooo!", "Dolly": "Neigh?!", "Ghost": "Wheee!"}
 _SIDES = {"Ann": -1, "Rex": -1, "Bob": 1, "Dolly": 1}
-_HUB_X, _HUB_Y, _RADIUS = 0, -86, 66
-_CABINS: Sequence[Colour] = ("red", "blue", "green", "gold")
-_SPOKES = "M-66 0H66M0-66V66M-47-47L47 47M47-47L-47 47"
-_STARS = "".join(disc(n * 97 % 700 - 350, -50 - n * 53 % 230, 1.2 + n % 3 * 0.6) for n in range(60))
+_HUB_Y, _RADIUS = -96, 84
+_POST, _TALL = 196, 1.1
+_CABINS: Sequence[tuple[str, Colour]] = (("Ghost", "green"), ("Dolly", "gold"), ("", "pink"), ("Rex", "blue"))
+"""Each cabin's rider and colour, clockwise from the top."""
+_TURNS_TO_THE_TOP = {"Ghost": 0, "Dolly": -90, "Rex": 90}
 _DIGITS = (
     ((0, -8), (4, -6), (5, 0), (4, 6), (0, 8), (-4, 6), (-5, 0), (-4, -6), (0, -8)),
     ((-4, -4), (1, -8), (1, 8)),
@@ -51,29 +43,23 @@ _DIGITS = (
 
 
 def fairground(
-    attendants: Sequence[Attendant], tally: Tally, counted: Sequence[str], riders: Sequence[str], ending: Ending
+    attendants: Sequence[Attendant], listed: Sequence[str], erased: Sequence[str], ending: Ending
 ) -> Iterator[Piece]:
-    """Yield the scene.
-
-    The tally's number stands for the riders in `counted`. `riders` are on the wheel in the order of boarding, and any
-    that is left behind comes first.
-    """
-    is_night = ending in ("stranded", "haunted")
-    if is_night:
-        yield from _night()
-    seated = riders[:1] if is_night else () if ending else riders
-    yield from _wheel(seated, 135 if is_night else 90 * len(riders))
-    yield from _tally(tally, counted if ending else ())
+    """Yield the scene. The `listed` riders are on the wheel until an ending, when an `erased` one is left behind."""
+    left_behind = erased[0] if ending == "stranded" else "Ghost" if ending == "haunted" else ""
+    seated = [left_behind] if left_behind else [] if ending else listed
+    if left_behind:
+        yield from _night(left_behind)
+    yield from _wheel(seated, _TURNS_TO_THE_TOP.get(left_behind, 0))
+    yield from _rider_list(listed)
     for rider, walking in _ON_FOOT.items():
-        if rider not in seated:
+        if rider not in seated and ending != "haunted":
             side = _SIDES[rider]
-            yield Prop(walking, 138 * side, 6, 54, key=rider, is_flipped=(side > 0) == (ending == "stranded"))
+            yield Prop(walking, 112 * side, 16, 80, key=rider, is_flipped=(side > 0) == (ending == "stranded"))
     for attendant in attendants:
-        yield from _at_closing_time(attendant.name, ending, seated) if ending else _at_work(attendant, tally.value)
-    if is_night:
-        yield Sign(_CRIES[riders[0]], -104, -140, "wait", 22, turn=-8, motion="shake", key="cry")
-    if is_night and riders[0] == "Dolly":
-        yield Prop(_SAUCER, 104, -112, 68, turn=12, motion="sway")
+        yield from _at_closing_time(attendant.name, ending, seated) if ending else _at_work(attendant, len(listed))
+    if left_behind:
+        yield Sign(_CRIES[left_behind], -112, -170, "wait", 24, turn=-8, motion="shake", key="cry")
 
 
 def _digit(value: int, colour: Colour, x: float, y: float, size: float, key: str) -> Piece:
@@ -84,53 +70,69 @@ def _digit(value: int, colour: Colour, x: float, y: float, size: float, key: str
     return Shape(path, colour, x, y, width=3.4 * size, key=key, motion="bounce")
 
 
-def _night() -> Iterator[Piece]:
-    yield Shape("M-900-900H900V-22H-900z", "black")
-    yield Shape("M-900-22H900V900H-900z", "slate")
-    yield Shape("M-900-22H900V900H-900z", "black", is_faint=True)
-    yield Shape(_STARS, "white")
-    yield Shape(disc(0, 0, 36), "gold", _HUB_X, _HUB_Y - _RADIUS - 8)  # the moon, against which a dark pony shows up
+def _night(left_behind: str) -> Iterator[Piece]:
+    """Yield the moon, against which a dark pony shows up. Its key tells `scenery.css` that night has fallen."""
+    yield Shape(disc(0, 0, 46), "purple" if left_behind == "Ghost" else "white", 0, _HUB_Y - _RADIUS - 10, key="moon")
+    if left_behind == "Dolly":
+        yield Prop(_SAUCER, 124, -146, 84, turn=12, motion="sway")
+
+
+def _on_the_rim(degrees: float) -> tuple[int, int]:
+    """Return the offset from the hub of a point that is this far clockwise from the top."""
+    return round(_RADIUS * sin(radians(degrees))), round(-_RADIUS * cos(radians(degrees)))
+
+
+_BULBS = "".join(disc(*_on_the_rim(degrees), 2.6) for degrees in range(0, 360, 15))
+_SPOKES = "".join("M0 0L{} {}".format(*_on_the_rim(degrees)) for degrees in range(0, 360, 30)) + disc(0, 0, 52)
 
 
 def _wheel(riders: Sequence[str], turn: float) -> Iterator[Piece]:
-    yield Shape("M-38 88L0 0l38 88M-48 88h96", "slate", _HUB_X, _HUB_Y, width=7)
-    yield Shape(_SPOKES, "purple", _HUB_X, _HUB_Y, width=2.5, turn=turn)
-    yield Shape(disc(0, 0, _RADIUS), "purple", _HUB_X, _HUB_Y, width=6)
-    for seat, colour in enumerate(_CABINS):
-        angle = radians(135 + turn - 90 * seat)
-        x, y = round(_HUB_X + _RADIUS * cos(angle)), round(_HUB_Y + _RADIUS * sin(angle))
-        for rider in riders[seat : seat + 1]:
-            yield Prop(_SEATED[rider], x, y + 10, 52, key=rider, motion="bounce")
-        yield Shape("M-26 5h52q-2 21-18 21h-16q-16 0-18-21z", colour, x, y, key=f"cabin {seat}", motion="sway")
+    yield Shape(_SPOKES, "purple", 0, _HUB_Y, width=3, turn=turn, key="spokes")
+    yield Shape(disc(0, 0, _RADIUS), "red", 0, _HUB_Y, width=10)
+    yield Shape(_BULBS, "gold", 0, _HUB_Y, turn=turn, key="bulbs")
+    yield Shape("M-58 102L0 0l58 102", "purple", 0, _HUB_Y, width=9)
+    yield Shape(disc(0, 0, 12), "gold", 0, _HUB_Y)
+    for seat, (rider, colour) in enumerate(_CABINS):
+        x, y = _on_the_rim(turn + 90 * seat)
+        y += _HUB_Y
+        if rider in riders:
+            yield Prop(_SEATED[rider], x, y + 14, 66, key=rider, is_flipped=x < 0, motion="bounce")
+        yield Shape("M-30 4h60q-2 23-20 23h-20q-18 0-20-23z", colour, x, y, key=f"cabin {seat}", motion="sway")
 
 
-def _tally(tally: Tally, names: Sequence[str]) -> Iterator[Piece]:
-    """Yield the number on the hub, and a sign with the riders' `names` or else the tally's current rule."""
-    yield Shape(disc(0, 0, 28), "gold", _HUB_X, _HUB_Y)
-    yield Shape(disc(0, 0, 24), "black", _HUB_X, _HUB_Y)
-    yield _digit(tally.value, "white", _HUB_X, _HUB_Y, 1.7, "count")
-    rule = tally.notice or (f"Key {tally.fenced_key} is too old" if tally.fenced_key else "Rider tally")
-    text = f"Tally: {', '.join(names)}" if names else rule
-    yield Sign(text, _HUB_X, 16 if names else 0, "plain", 16, key="notice", motion="bounce")
+def _rider_list(names: Sequence[str]) -> Iterator[Piece]:
+    """Yield a clipboard with a line for each name. A repeated name is red."""
+    lines = max(len(names), len(_ON_FOOT))
+    top = -8 - 27 * lines
+    yield Shape(box(0, 17, 98, 17 - top, 7), "wood", key="clipboard")
+    yield Shape(box(0, 12, 88, 7 - top), "white", key="paper")
+    yield Sign("Rider list", 0, top + 12, "lamps", 15)
+    for line in range(lines):
+        y = top + 42 + 27 * line
+        if line < len(names):
+            is_repeat = names[line] in names[:line]
+            yield Sign(names[line], 0, y, "bad" if is_repeat else "good", 17, key=f"name {line}", motion="bounce")
+        else:
+            yield Shape("M-30-7h60", "stone", 0, y, width=2, key=f"line {line}")
 
 
 def _at_work(attendant: Attendant, count: int) -> Iterator[Piece]:
     name, side = attendant.name, _SIDES[attendant.name]
-    x, is_right = 198 * side, side > 0
+    x, is_right = _POST * side, side > 0
     if attendant.is_done:
-        yield Person(name, x, 6, "cheer", "happy", is_flipped=is_right)
+        yield Person(name, x, 6, "cheer", "happy", scale=_TALL, is_flipped=is_right)
         return
     if not attendant.key:
-        yield Person(name, x, 6, "stand", "suspicious", is_flipped=is_right)
+        yield Person(name, x, 6, "stand", "suspicious", scale=_TALL, is_flipped=is_right)
         return
     mood: Mood = "shocked" if attendant.is_refused else "calm" if attendant.belief is None else "smug"
-    yield Person(name, x, 6, "wave", mood, is_flipped=is_right)
-    yield from _key(attendant, 152 * side)
+    yield Person(name, x, 6, "wave", mood, scale=_TALL, is_flipped=is_right)
+    yield from _key(attendant, 150 * side)
     if attendant.is_refused:
-        yield Sign("Boing!", 180 * side, -126, "bad", 20, turn=-8, motion="shake")
-    elif attendant.belief is not None:
-        text = f"The tally is {attendant.belief}." if attendant.belief == count else f"It’s still {attendant.belief}."
-        yield Sign(text, 176 * side, -122, "thought", 18, key=f"{name}’s belief", motion="bounce")
+        yield Sign("Boing!", 180 * side, -134, "bad", 20, turn=-8, motion="shake")
+    elif attendant.belief == 0:
+        text = "Still empty!" if count else "It’s empty."
+        yield Sign(text, 182 * side, -130, "thought", 17, key=f"{name}’s belief", motion="bounce")
 
 
 def _key(attendant: Attendant, x: float) -> Iterator[Piece]:
@@ -145,12 +147,19 @@ def _key(attendant: Attendant, x: float) -> Iterator[Piece]:
 def _at_closing_time(name: str, ending: Ending, seated: Sequence[str]) -> Iterator[Piece]:
     side = _SIDES[name]
     if ending == "stranded" and _SIDES[seated[0]] == side:
-        yield Person(name, 198 * side, 6, "shrug", "shocked", is_flipped=side > 0, motion="shake")
+        yield Person(name, _POST * side, 6, "shrug", "shocked", scale=_TALL, is_flipped=side > 0, motion="shake")
     elif ending == "stranded":
-        yield Person(name, 198 * side, 6, "walk", "happy", is_flipped=side < 0)
+        yield Person(name, _POST * side, 6, "walk", "happy", scale=_TALL, is_flipped=side < 0)
     elif ending == "haunted":
-        yield Shape(f"M{160 * side}-56L{_HUB_X + 20}{-150 + 30 * side}l-40 {-60 * side}z", "gold", is_faint=True)
-        yield Person(name, 198 * side, 6, "point", "shocked", _TORCH, is_flipped=side > 0, motion="shake")
+        yield Person(name, _POST * side, 6, "point", "shocked", scale=_TALL, is_flipped=side > 0, motion="shake")
+        yield from _torch(154 * side, -52, turn=-48 * side)
     else:
-        yield Prop(_BALLOON, 160 * side, -66, 70, key=f"{name}’s balloon", is_flipped=side > 0, motion="sway")
-        yield Person(name, 198 * side, 6, "cheer", "happy", is_flipped=side > 0, motion="bounce")
+        yield Prop(_BALLOON, 156 * side, -76, 70, key=f"{name}’s balloon", is_flipped=side > 0, motion="sway")
+        yield Person(name, _POST * side, 6, "cheer", "happy", scale=_TALL, is_flipped=side > 0, motion="bounce")
+
+
+def _torch(x: float, y: float, turn: float) -> Iterator[Piece]:
+    """Yield a torch and its beam, which point straight up before they are turned."""
+    yield Shape("M-9-24L-38-200Q0-236 38-200L9-24z", "gold", x, y, turn=turn, is_faint=True)
+    yield Shape("M-5 10v-22l-6-12h22l-6 12v22z", "stone", x, y, turn=turn)
+    yield Shape("M-9-25h18", "white", x, y, width=4, turn=turn)
