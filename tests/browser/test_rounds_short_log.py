@@ -1,7 +1,13 @@
 """The travel agent's hotfixes survive the obvious attacks, and fall only to a message that is held back."""
 
+from dataclasses import dataclass, replace
+
+import pytest
+
+from distlib import explore
 from distlib.browser._board import games
 from distlib.browser._board.changes.short_log import CHANGES
+from distlib.puzzles import banks, puzzle, tpc
 from tests.browser.moves import note_and_win
 
 NAME = "a short log"
@@ -15,6 +21,39 @@ NO = "deliver p1>coordinator Vote"
 
 def play(change, *keys):
     return note_and_win(change.board(games.arguments(NAME)), *keys)
+
+
+@dataclass(frozen=True)
+class NumberingAgent(banks.ThriftyCoordinator):
+    """The first round's agent, which numbers its attempt 1 before the puzzle's only crash, and 2 after it."""
+
+    number: int = 1
+
+    def on_start(self, saved):
+        node, effects = super().on_start(saved)
+        return replace(node, number=1 if saved is None else 2), effects
+
+    def on_begin(self, customer, transfer, amounts):
+        is_booked = "committed" in self.log.values()
+        return (self, ()) if is_booked else super().on_begin(customer, f"t{self.number}", amounts)
+
+
+def first_round_with(**changes):
+    return explore(**{**puzzle(NAME), "nodes": tpc.banks(2, **changes)}, stop_at_violation=True)
+
+
+def test_logging_cancellations_fixes_the_first_round():
+    first_round_with(coordinator=tpc.Coordinator).require_holds()
+
+
+@pytest.mark.slow
+def test_a_new_number_from_the_agent_for_each_attempt_fixes_the_first_round():
+    first_round_with(coordinator=NumberingAgent).require_holds()
+
+
+@pytest.mark.slow
+def test_a_number_from_alice_is_no_fix_because_a_duplicate_request_reuses_it():
+    assert first_round_with(coordinator=banks.ThriftyCoordinator, transfers=2).violations
 
 
 def test_the_first_round_blames_the_missing_number_when_an_old_yes_counts():

@@ -219,9 +219,9 @@ class Numbered(Trip):
         return f"deciding {waiting}" if waiting else ""
 
     def agent(self, world: World) -> Agent:
-        """Return an agent whose thought bubble shows request numbers instead of votes."""
-        waiting = sorted(getattr(world.nodes[AGENT], "missing", ()))
-        thought = f"Deciding {', '.join(map(self.tag, waiting))}" if waiting else ""
+        """Return an agent whose speech bubble shows its latest open request instead of votes."""
+        waiting = getattr(world.nodes[AGENT], "missing", ())
+        thought = f"Trying {self.tag(max(waiting))}…" if waiting else ""
         return super().agent(world)._replace(thought=thought, yeses=())
 
     def places(self, name: str, world: World) -> Sequence[Place]:
@@ -322,16 +322,10 @@ class _FullFlight(Numbered):
 
     def agent(self, world: World) -> Agent:
         node: Any = world.nodes[AGENT]
-        return super().agent(world)._replace(mark=node.mark)
+        return super().agent(world)._replace(thought=f"Booked up to #{node.mark}", mark=node.mark)
 
     def fate(self, world: World) -> Fate:
         return "swimming" if self.harm(world) else super().fate(world)
-
-    def places(self, name: str, world: World) -> Sequence[Place]:
-        if name == AIRLINE:
-            return [Place("resold", "Sold out")]
-        alices, dans = super().places(name, world)
-        return alices, dans._replace(guest="Dan")
 
     def dead_end(self, world: World) -> str:
         is_cancelled = bookings(HOTEL, world)[FIRST] == tpc.ABORTED
@@ -380,8 +374,8 @@ class _FullFlight(Numbered):
 _SHORT_LOG = (
     Change(
         title="Never cancel",
-        rule="The agent numbers requests. If #1 is slow, it sends #2 but leaves #1 open. Only one room can be on hold.",
-        so_far="Alice is driving this time, so she only needs a room. The hotel is holding one, and has said yes.",
+        rule="If request #1 is slow, the agent sends #2 but leaves #1 open. A guest can have only one room on hold.",
+        so_far="Alice is driving this time, so she only needs a room. The hotel has put one on hold, and said yes.",
         hint="The hotel refuses a retry while Alice has a room on hold. When does a room stop being on hold?",
         why=(
             "Numbering fixed round 1, because a yes to #1 can’t count for #2. The new mistake was leaving #1 open. You "

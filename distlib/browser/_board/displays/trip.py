@@ -28,7 +28,7 @@ from distlib.browser._board.displays.trip_state import (
     paid_for,
 )
 from distlib.browser._board.tableaux.pieces import Piece
-from distlib.browser._board.tableaux.trip import Agent, Fate, Holiday, Place, holiday
+from distlib.browser._board.tableaux.trip import Agent, Fate, Feeling, Holiday, Place, holiday
 from distlib.node import World
 from distlib.runtimes.trace import Kind
 
@@ -113,9 +113,9 @@ class Trip(Story):
         return "cancelled: refuse retries" if agent.log.get(TRANSFER) == tpc.ABORTED else self.disk(AGENT, agent.log)
 
     def tableau(self, world: World) -> Iterable[Piece]:
-        """Return the agent or Alice, between the plane and the hotel."""
+        """Return Alice and the agent, between the plane and the hotel."""
         seats, rooms = (self.places(name, world) if name in world.nodes else () for name in COMPANIES)
-        return holiday(Holiday(self.fate(world), self.agent(world), seats, rooms))
+        return holiday(Holiday(self.fate(world), self.feeling(world), self.agent(world), seats, rooms))
 
     def fate(self, world: World) -> Fate:
         """Return Alice's part in the tableau."""
@@ -123,12 +123,20 @@ class Trip(Story):
             return _ENDINGS[harm]
         return "beach" if self.has_holiday(world) else "waiting"
 
+    def feeling(self, world: World) -> Feeling:
+        """Return how Alice reacts to the agent while she waits."""
+        if world.nodes[AGENT] is None:
+            return "startled"
+        if has_announced_an_abort(world):
+            return "wary" if paid_for(world) or missing_votes(world.nodes[AGENT]) else "let down"
+        return "thrilled" if paid_for(world) else "eager"
+
     def agent(self, world: World) -> Agent:
         """Return the agent's part in the tableau."""
         thought = _OUTCOMES.get(state_of(AGENT, world), "").capitalize()
         if has_forgotten_an_abort(world):
             thought = "Alice who?"
-        return Agent(world.nodes[AGENT] is not None, thought, counted_yeses(world), len(paid_for(world)))
+        return Agent(world.nodes[AGENT] is not None, thought, counted_yeses(world))
 
     def places(self, name: str, world: World) -> Sequence[Place]:
         """Return a company's seats or rooms in the tableau."""
@@ -304,9 +312,9 @@ def _explain_company(step: Happening, before: str, after: str) -> str:
         case tpc.Decision(state=tpc.COMMITTED):
             return "Seat 12A is Alice’s, with no refunds." if is_airline else "The sea view is Alice’s. No refunds."
         case tpc.Decision() if is_airline:
-            return "It cancels, and sells Alice’s seat to a stranger in a beret."
+            return "It cancels, and sells Alice’s seat to a stranger."
         case tpc.Decision():
-            return "It cancels, and gives Alice’s room to a stranger in pearls."
+            return "It cancels, and gives Alice’s room to a stranger."
     return "It finds the booking just as it left it." if step.kind is Kind.START and after else ""
 
 
@@ -325,7 +333,7 @@ class _ShortLog(Trip):
     )
     normal = "When nothing fails, both companies say yes, the agent books the trip, and Alice is off to the beach."
     goal = "Book half of Alice’s trip, and cancel the rest."
-    boast = "Same Alice, same trip. Why number requests, or log holidays that nobody takes?"
+    boast = "Why waste good disk space on holidays that nobody takes?"
     last_word = "Fine, I’ll number the requests. But my log still travels light."
     prelude = ("deliver customer", *(f"deliver coordinator>{name} Prepare" for name in COMPANIES))
     opening = (
@@ -359,8 +367,8 @@ class _ShortLog(Trip):
     )
     why = (
         "Your crash erased the cancellation, so the agent accepted Alice’s retry and counted the stale yeses. Half a "
-        "trip breaks atomicity: all or nothing. Either fix would have stopped you: logging the cancellation on disk, "
-        "or numbering the requests."
+        "trip breaks atomicity: all or nothing. To stop you, the agent could log cancellations on disk, or give "
+        "each attempt a new number."
     )
 
     def status(self, name: str, world: World) -> Label:
