@@ -138,7 +138,7 @@ def _has_one_husband(world: World) -> bool:
 
 
 class _Rebound(Wedding):
-    goal = "Get Ann married to Dan and, on paper, to Bob."
+    goal = "Give Ann two husbands."
     top = (_DAN, REGISTRAR)
     acted_out = (*top, *COUPLE)
     has_suitor = True
@@ -185,7 +185,7 @@ class _Rebound(Wedding):
         return "Ann eloped before saying “I do”, so she can’t marry Bob too." if _has_married_dan(world) else ""
 
     def message(self, message: Any) -> Label:
-        return Label("Try again: I do", symbol="heart") if isinstance(message, _Reapply) else super().message(message)
+        return Label("I still do", symbol="heart") if isinstance(message, _Reapply) else super().message(message)
 
     def twist(self, step: Happening, before: str, after: str) -> str:
         match step.name, step.subject:
@@ -250,7 +250,7 @@ _EVERYBODY_IN_DOUBT = (
     Change(
         title="Make it official",
         rule="Only the registrar can cancel. If Ann reads “It’s off” before “Married”, she elopes with Dan.",
-        so_far="Wedding 1 is off, but Ann hasn’t heard. Bob has sent “I do” for wedding 2. You can’t lose messages.",
+        so_far="Wedding 1 is off, but Ann hasn’t heard. Bob’s “I still do” opens wedding 2. You can’t lose messages.",
         why=(
             "You delayed the “It’s off” from wedding 1 until Ann had said “I do” to wedding 2. The letter didn’t say "
             "which wedding it meant, so she married Dan too. That’s why every attempt needs its own transaction ID."
