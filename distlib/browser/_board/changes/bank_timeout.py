@@ -109,7 +109,7 @@ def _has_warned(world: World) -> bool:
 class _ThreePhases(GoldRun):
     """Shows what each teller will do on a timeout, which depends on whether that teller is on standby."""
 
-    goal = "Split up the tellers without a “Go”."
+    goal = "Split up the tellers without a “Start”."
     buttons: ClassVar = dict.fromkeys(TELLERS, TIME_OUT)
     gags: ClassVar = {**GoldRun.gags, _HORSE: "rich horse"}
 
@@ -121,7 +121,7 @@ class _ThreePhases(GoldRun):
 
     def dead_end(self, world: World) -> str:
         if all(self.doing(name, world) in ("on standby", "working") for name in TELLERS):
-            return "Both tellers have heard “Stand by”, so neither will go to lunch."
+            return "Both tellers have heard “Stand by”, so neither will leave for lunch."
         return super().dead_end(world)
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
@@ -152,24 +152,24 @@ class _ThreePhases(GoldRun):
         match step.subject:
             case _ if step.kind is Kind.TIMER and after == tpc.COMMITTED:
                 job = "puts the gold outside" if step.name == CAT else "rides off"
-                return f"{teller} is on standby, assumes that “Go” is coming, and {job}."
+                return f"{teller} is on standby, assumes that “Start” is coming, and {job}."
             case _ if step.kind is Kind.TIMER:
-                return f"{teller} hasn’t heard “Stand by”, assumes that the job is off, and goes to lunch."
+                return f"{teller} hasn’t heard “Stand by”, assumes that the job is off, and leaves for lunch."
             case _PreCommit() if before == tpc.ABORTED:
-                return f"{teller} is at lunch and sends no OK, so head office won’t say “Go”."
+                return f"{teller} is at lunch and sends no OK, so head office won’t say “Start”."
             case _PreCommit() if before == tpc.IN_DOUBT:
                 return f"{teller} answers “OK”, and will now start work if time runs out."
             case _Ready() if not before and after == tpc.COMMITTED:
-                return "That’s two OKs, so it says “Go”."
+                return "That’s two OKs, so it says “Start”."
             case tpc.Vote() if not step.is_ignored and _has_warned(step.after):
-                return "That’s two yeses, so it sends “Stand by”. It will say “Go” once both tellers answer “OK”."
+                return "That’s two yeses, so it sends “Stand by”. It will say “Start” once both tellers answer “OK”."
         return ""
 
 
 class _Withdrawal(Request):
     """Shows whether head office has crossed out Cat's yes."""
 
-    goal = "Make head office let Cat leave, yet say “Go”."
+    goal = "Make head office excuse Cat, yet say “Start”."
     gags: ClassVar = {_GHOST: "ghost"}
 
     def yes(self, name: str, world: World) -> Yes:
@@ -182,9 +182,9 @@ class _Withdrawal(Request):
         if state_of(CAT, world) == tpc.COMMITTED:
             return "Cat has put the gold out, so Dan won’t leave without it."
         if state_of(OFFICE, world) == tpc.COMMITTED:
-            return "Head office has said “Go”, so it will refuse to let Cat leave."
+            return "Head office has said “Start”, so it will refuse to let Cat leave."
         if awaited(world) == TELLERS[CAT] and not _is_crossed_out(world):
-            return "Dan’s yes is in, so Cat’s yes will trigger “Go” before she can withdraw it."
+            return "Dan’s yes is in, so Cat’s yes will trigger “Start” before she can withdraw it."
         return super().dead_end(world)
 
     def status(self, name: str, world: World) -> Label:
@@ -209,16 +209,16 @@ class _Withdrawal(Request):
             return ""
         if isinstance(step.subject, MayICancel):
             if before:
-                return "Too late! It has already said “Go”, and says so again."
+                return "Too late! It has already said “Start”, and says so again."
             if _is_too_early(step.after):
                 return "Nice try, but head office can’t cross out a yes that hasn’t arrived."
             if step.is_ignored:
                 return "It has already crossed out her yes."
-            return "It crosses out her yes, and lets her go."
+            return "It crosses out her yes, and lets her leave."
         if step.source == CAT and _is_crossed_out(step.before):
             return "Your duplicate looks just like a new yes, so it counts!"
         if step.source == DAN and _is_crossed_out(step.before):
-            return "Cat’s yes is crossed out, so Dan’s isn’t enough for “Go”."
+            return "Cat’s yes is crossed out, so Dan’s isn’t enough for “Start”."
         return "It has that yes already." if step.is_ignored and not before else ""
 
 
@@ -234,15 +234,15 @@ def _is_crossed_out(world: World) -> bool:
 _A_BANK_TIMES_OUT = (
     Change(
         title="Warn the tellers first",
-        rule="Tellers who run out of time start work if they’ve heard “Stand by”, and otherwise go to lunch.",
-        so_far="Head office now sends “Stand by” before “Go”. You need one teller at work and one at lunch.",
+        rule="Tellers who run out of time start work if they’ve heard “Stand by”, and otherwise leave for lunch.",
+        so_far="Head office now sends “Stand by” before “Start”. You need one teller at work and one at lunch.",
         why=(
             "Only one teller got “Stand by” in time, so one started work and the other went to lunch. Adding “Stand "
             "by” makes it three-phase commit. It can fail if messages are late, because a teller who acts on a timeout "
             "is still guessing."
         ),
         hint="You decide who hears “Stand by” in time. Must it be both tellers?",
-        boast="Fixed it in the lift. Before “Go”, I check that nobody has left for lunch.",
+        boast="Fixed it in the lift. Before “Start”, I check that nobody has left for lunch.",
         last_word="One teller out of two did the job. At my university, that was a pass.",
         star=0,
         display=_ThreePhases(),
@@ -254,15 +254,15 @@ _A_BANK_TIMES_OUT = (
     ),
     Change(
         title="Ask before you leave",
-        rule="Once head office has Cat’s yes, she can ask for lunch. It crosses out that yes, and lets her leave.",
+        rule="Once head office has Cat’s yes, she can ask for lunch. It crosses out that yes, and excuses her.",
         so_far="“Stand by” and the timeouts are gone. Both tellers have sent a yes, and Cat is hungry.",
         why=(
             "Head office crossed out Cat’s yes and let her leave, but it kept the job open. Your duplicate of her yes "
-            "looked like a new one, so head office said “Go”."
+            "looked like a new one, so head office said “Start”."
         ),
-        hint="Letting Cat go doesn’t call the job off. What could head office mistake for a new yes?",
+        hint="Letting Cat leave doesn’t call the job off. What could head office mistake for a new yes?",
         needs_resend=True,
-        boast="Two yeses mean “Go”, and nobody leaves without permission. It’s watertight.",
+        boast="Two yeses mean “Start”, and nobody leaves without permission. It’s watertight.",
         last_word="I crossed that yes out! Who has time to check whether it came back?",
         star=2,
         display=_Withdrawal(),

@@ -61,7 +61,7 @@ class Request(GoldRun):
         return "asking" if doing == "promised" else "starving" if doing == "idle" else doing
 
     def town(self, world: World) -> Town:
-        return replace(super().town(world), has_hourglasses=False)
+        return replace(super().town(world), has_timeouts=False)
 
     def message(self, message: Any) -> Label:
         labels = {MayICancel: Label("Lunch, please?", symbol="sushi"), GoAhead: Label("Enjoy lunch", symbol="sushi")}

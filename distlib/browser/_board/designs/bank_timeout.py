@@ -108,10 +108,10 @@ _RETRACTED: dict[str, Any] = {
         *_BOTH_VOTE,
         Move(_DANS_YES),
         Move("timer p1", "Cat sends “No”, and leaves with a clear conscience."),
-        Move(_CATS_YES, "Her yes gets there first. That makes two, so head office says “Go”."),
+        Move(_CATS_YES, "Her yes gets there first. That makes two, so head office says “Start”."),
     ),
     "why": (
-        "Cat sent “No” and left, but her earlier yes arrived first. Head office said “Go”, and Dan rode off with no "
+        "Cat sent “No” and left, but her earlier yes arrived first. Head office said “Start”, and Dan rode off with no "
         "gold. Sending a message doesn’t mean that it has arrived."
     ),
     "last_word": "It was a very polite “No”. I’ll deliver it on Tuesday.",
@@ -122,13 +122,13 @@ _DUPLICATED: dict[str, Any] = {
         *_BOTH_VOTE,
         Move(_CATS_YES),
         _CAT_ASKS,
-        Move(_CATS_REQUEST, "Head office crosses out her yes, lets her go, and keeps the job open."),
+        Move(_CATS_REQUEST, "Head office crosses out her yes, lets her leave, and keeps the job open."),
         Move("deliver coordinator>p1 GoAhead", "Cat goes to lunch."),
         Move(_CATS_YES, "The engineer has resent her old yes, and head office counts it."),
-        Move(_DANS_YES, "That makes two yeses, so head office says “Go”."),
+        Move(_DANS_YES, "That makes two yeses, so head office says “Start”."),
     ),
     "why": (
-        "Head office let Cat go but kept the job open, so a duplicate of her old yes still counted. It said “Go” "
+        "Head office let Cat leave but kept the job open, so a duplicate of her old yes still counted. It said “Start” "
         "while she was at lunch, and Dan rode off with no gold."
     ),
     "last_word": "I learnt that one from you.",
@@ -144,7 +144,7 @@ _STARVED: dict[str, Any] = {
     ),
     "why": (
         "Dan’s requests for lunch were lost, so he waited for days. He could safely have left, because head office "
-        "can’t say “Go” without his yes."
+        "can’t say “Start” without his yes."
     ),
     "last_word": "I can lose lunch requests all week.",
 }
@@ -154,17 +154,17 @@ _BLOCKING: dict[str, Any] = {
         *_BOTH_VOTE,
         Move(_DANS_YES),
         _CAT_ASKS,
-        Move(_CATS_YES, "The engineer tries your trick with the late yes, and head office says “Go”."),
-        Move("lose coordinator>p1 Decision", "The engineer loses Cat’s “Go”. She doesn’t guess: she waits."),
-        Move(_CATS_REQUEST, "It’s too late to call the job off, so head office repeats “Go”."),
+        Move(_CATS_YES, "The engineer tries your trick with the late yes, and head office says “Start”."),
+        Move("lose coordinator>p1 Decision", "The engineer loses Cat’s “Start”. She doesn’t guess: she waits."),
+        Move(_CATS_REQUEST, "It’s too late to call the job off, so head office repeats “Start”."),
         Move("deliver coordinator>p1 Decision", "Cat is still at her desk, and puts the gold out."),
         Move("deliver coordinator>p2 Decision", "Dan rides off with it, and Cat has earned her lunch."),
     ),
     "why": (
-        "A teller who hasn’t said yes can just leave. After a yes, the teller must wait for “Go” or “It’s off”. This "
-        "waiting is called blocking. If head office calls the job off, no late yes can restart it."
+        "A teller who hasn’t said yes can just leave. After a yes, the teller must wait for “Start” or “It’s off”. "
+        "This waiting is called blocking. If head office calls the job off, no late yes can restart it."
     ),
-    "last_word": "So they can go to lunch, as I said all along. You just filled in the details.",
+    "last_word": "So they can have lunch, as I said all along. You just filled in the details.",
 }
 
 
@@ -184,7 +184,7 @@ def _draft(before: str, after: str, request: str) -> Draft:
 BLUEPRINTS = {
     "a bank times out": Blueprint(
         goal="Let nobody work alone or wait needlessly for lunch.",
-        premise="Two yeses mean “Go”, unless the job is off. Messages may be late, lost or duplicated.",
+        premise="Two yeses mean “Start”, unless the job is off. Messages may be late, lost or duplicated.",
         decisions=(
             Decision(
                 "before",
@@ -214,7 +214,7 @@ BLUEPRINTS = {
             ),
             Decision(
                 "request",
-                "How does head office let Cat go?",
+                "How does head office let Cat leave?",
                 (
                     Option("abort", "Call the whole job off", "It sends Cat and Dan “It’s off”.", "ban"),
                     Option("release", "Cross out that teller’s yes", "Cat leaves, but the job stays open.", "undo"),

@@ -127,7 +127,7 @@ _STREET, _NO_GOLD, _NOBODY = "The gold is left in the street", "Forty miles with
 _VERDICTS = {
     _STREET: "Cat put the gold out, and Dan never came.",
     _NO_GOLD: "Dan has ridden off, and the gold is still in the safe.",
-    _NOBODY: "Head office said “Go” to an empty bank.",
+    _NOBODY: "Head office said “Start” to an empty bank.",
 }
 _DOINGS: dict[str, Doing] = {"": "idle", tpc.IN_DOUBT: "promised", tpc.COMMITTED: "working", tpc.ABORTED: "at lunch"}
 _DECISIONS: dict[str, Literal["", "go", "off"]] = {"": "", tpc.COMMITTED: "go", tpc.ABORTED: "off"}
@@ -176,7 +176,7 @@ class GoldRun(Story):
         if name in TELLERS:
             return Label("all alone", "bad") if state == tpc.COMMITTED and self.harm(world) else _STATUSES[state]
         if state:
-            return Label("has said “Go”", "good") if state == tpc.COMMITTED else Label("has called it off")
+            return Label("has said “Start”", "good") if state == tpc.COMMITTED else Label("has called it off")
         return Label(f"needs a yes from {awaited(world)}", "wait") if awaited(world) else Label("no plans")
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
@@ -213,7 +213,7 @@ class GoldRun(Story):
         if _bank_states(world) == {tpc.COMMITTED}:
             return "Both tellers are on the job, so neither works alone."
         if any(not self.yes(name, world) for name in _at_lunch(world)):
-            return "A teller has left without sending a yes, so there can be no “Go”."
+            return "A teller has left without sending a yes, so there can be no “Start”."
         return "Both tellers are at lunch, so neither will start work." if len(_at_lunch(world)) > 1 else ""
 
     def disk(self, name: str, saved: Any) -> str:
@@ -228,7 +228,7 @@ class GoldRun(Story):
             case tpc.Vote():
                 return Label("No", "bad", symbol="ban")
             case tpc.Decision(state=tpc.COMMITTED):
-                return Label("Go", "good", symbol="check")
+                return Label("Start", "good", symbol="check")
             case tpc.Decision():
                 return Label("It’s off", "bad", symbol="ban")
         return Label("Send gold" if isinstance(message, tpc.Begin) else "Any news?")
@@ -285,7 +285,9 @@ def _explain_office(step: Happening, before: str, after: str) -> str:
     if before:
         return "It has already decided, and never changes its mind."
     if after == tpc.COMMITTED:
-        return "That’s two yeses, so it says “Go”." + (" It can’t see the empty desk." if _at_lunch(step.after) else "")
+        return "That’s two yeses, so it says “Start”." + (
+            " It can’t see the empty desk." if _at_lunch(step.after) else ""
+        )
     if after:
         return "The job needs both tellers, so it’s off."
     return f"It still needs to hear from {awaited(step.after)}." if awaited(step.after) else ""
@@ -294,7 +296,7 @@ def _explain_office(step: Happening, before: str, after: str) -> str:
 def _explain_teller(step: Happening, before: str, after: str) -> str:
     teller = TELLERS[step.name]
     if step.kind is Kind.TIMER:
-        return f"{teller} has had no news, assumes that the job is off, and goes to lunch."
+        return f"{teller} has had no news, assumes that the job is off, and leaves for lunch."
     if step.kind is not Kind.DELIVER:
         return ""
     if isinstance(step.subject, tpc.Prepare):
@@ -302,7 +304,7 @@ def _explain_teller(step: Happening, before: str, after: str) -> str:
     if before == after:
         return f"{teller} is at lunch, and won’t be back today." if after == tpc.ABORTED else f"{teller} already knows."
     if after == tpc.ABORTED:
-        return f"{teller} goes to lunch."
+        return f"{teller} leaves for lunch."
     return "She puts the gold out for Dan." if step.name == CAT else "He stops by for the gold, then rides to town."
 
 
@@ -317,16 +319,16 @@ class _HungryTellers(GoldRun):
     title = "A bank times out"
     plays_on = True
     story = (
-        "A desert bank is moving its gold. If both tellers say yes, head office says “Go”: Cat puts the gold outside, "
-        "and Dan rides off with it. After saying yes, a teller starts work on hearing “Go”, but leaves for lunch if "
-        "time runs out first."
+        "A desert bank is moving its gold. If both tellers say yes, head office says “Start”: Cat puts the gold "
+        "outside, and Dan rides off with it. After saying yes, a teller gets to work on hearing “Start”, but "
+        "leaves for lunch if time runs out first."
     )
     goal = "Send one teller to work and one to lunch."
-    normal = "Both tellers say yes, head office says “Go”, and Dan rides off with the gold."
+    normal = "Both tellers say yes, head office says “Start”, and Dan rides off with the gold."
     boast = "No news means that the job is off. My tellers never miss lunch."
     last_word = "So a yes is still a promise, even at lunchtime. Can we wrap this up?"
     prelude = (REQUEST, "deliver coordinator>p2 Prepare")
-    opening = "Cat’s job is to put the gold out, and Dan’s is to ride off with it. “Go” needs a yes from each."
+    opening = "Cat’s job is to put the gold out, and Dan’s is to ride off with it. “Start” needs a yes from each."
     experiments = (
         Experiment(
             "Cold feet",
@@ -357,7 +359,7 @@ class _HungryTellers(GoldRun):
     )
     hint = "A yes can still be in flight after its sender has left. What will head office do with it?"
     why = (
-        "A teller said yes and then left, but head office counted that yes and said “Go”. Giving up after a wait is "
+        "A teller said yes and then left, but head office counted that yes and said “Start”. Giving up after a wait is "
         "called a timeout. It isn’t safe after a yes, because silence doesn’t tell you what was decided."
     )
 

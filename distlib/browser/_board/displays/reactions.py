@@ -170,7 +170,7 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
     "The horse retires rich": [("Dan", "He’s sent a postcard. He has his own stable, with a pool.")],
     "Forty miles with no gold": [("Dan", "I did think that the horse seemed cheerful.")],
     "The ghost of Cat’s yes": [("Cat", "I’m not dead. I’m at lunch.")],
-    "The whole bank is at lunch": [("Head office", "Go! Go! Hello? Is that chewing?")],
+    "The whole bank is at lunch": [("Head office", "Start! Hello? Is that chewing?")],
     "Safe, but Dan is starving": [("Dan", "Has anybody ever tried cactus?")],
     "$20 counted twice": [("Ann", "The pony shop has given me a loyalty card.")],
     "The puppy comes home": [("Bob", "Exactly $300. Who’s walking him?")],

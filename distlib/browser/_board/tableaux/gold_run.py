@@ -38,7 +38,7 @@ class Town:
     gag: Gag = ""
     remark: str = ""
     """What head office is saying."""
-    has_hourglasses: bool = True
+    has_timeouts: bool = True
     """Whether the tellers act on their own when time runs out."""
 
 
@@ -91,9 +91,9 @@ def _notice(town: Town) -> Iterator[Piece]:
     notice = Sign("", 0, 8, key="notice", motion="bounce")
     counted = [name for name, teller in (("Cat", town.cat), ("Dan", town.dan)) if teller.yes == "counted"]
     if town.decision == "go":
-        yield replace(notice, text="Go!", look="good", size=20)
+        yield replace(notice, text="It’s on")
     elif town.decision:
-        yield replace(notice, text="It’s off", look="bad")
+        yield replace(notice, text="It’s off")
     elif town.cat.yes == "crossed out":
         yield replace(notice, text="Cat: yes")
         yield Shape("M-42 0l84-12", "red", width=3, key="crossing out")
@@ -131,14 +131,14 @@ def _teller(name: str, town: Town) -> Iterator[Piece]:
             yield teller
         case "promised":
             yield replace(teller, mood="worried" if town.decision else "suspicious")
-            if town.has_hourglasses:
-                yield from _plan(name, "Lunch")
+            if town.has_timeouts:
+                yield _plan(name, "Lunch soon…")
         case "on standby":
             yield replace(teller, pose="run", mood="smug")
-            yield from _plan(name, "Work")
+            yield _plan(name, "Work soon…")
         case "asking":
             yield replace(teller, pose="wave", mood="sheepish", holding=_CHOPSTICKS)
-            yield Sign("May I go?", teller.x, -114, "speech", key=f"{name} asks")
+            yield Sign("May I leave?", teller.x, -114, "speech", key=f"{name} asks")
         case "starving":
             yield replace(teller, pose="run", mood="silly", holding=_CUTLERY, is_flipped=False, motion="shake")
             yield Sign("Nice horsey…", 140 * side, -114, "speech")
@@ -146,14 +146,9 @@ def _teller(name: str, town: Town) -> Iterator[Piece]:
             yield from _lunch(name, 126 * side)
 
 
-def _plan(name: str, plan: Literal["Lunch", "Work"]) -> Iterator[Piece]:
-    """Yield a thought bubble with an hourglass, and what the teller will do when it runs out."""
-    x, key = 156 * _SIDES[name], f"{name}’s plan"
-    glass = "M-58-38h24l-10 15l10 15h-24l10-15z"
-    yield Shape(box(0, 0, 140, 46, 20) + disc(-14 * _SIDES[name], 7, 5), "white", x, -120, key=key)
-    yield Shape(glass, "gold", x, -120, key=key)
-    yield Shape(glass, "slate", x, -120, 3, key=key)
-    yield Sign(f"{plan}?", x + 18, -129, "good" if plan == "Work" else "wait", key=f"{key} text", motion="bounce")
+def _plan(name: str, plan: str) -> Sign:
+    """Return a thought bubble that says what the teller will do when time runs out."""
+    return Sign(plan, 136 * _SIDES[name], -118, "thought", key=f"{name}’s plan", motion="bounce")
 
 
 def _lunch(name: str, x: float) -> Iterator[Piece]:
