@@ -306,7 +306,7 @@ BLUEPRINTS = {
                 (
                     Panel("ann/happy memo", "Ann’s last edit adds “a real genius”."),
                     Panel("abacus @s2", "A checksum is a number that works like a fingerprint."),
-                    Panel("@s1 tropical-fish", "One matching checksum, and the old disk is wiped."),
+                    Panel("@s1 fish", "One matching checksum, and the old disk is wiped."),
                 ),
             ),
         ),

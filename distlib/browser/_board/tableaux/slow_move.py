@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator, Sequence
 from typing import Literal, TypeAlias
 
@@ -16,28 +17,46 @@ from distlib.browser._board.tableaux.essay import (
     old_server,
     page,
 )
-from distlib.browser._board.tableaux.pieces import Look, Mood, Person, Piece, Prop, Shape, Sign, box, disc, picture
+from distlib.browser._board.tableaux.pieces import (
+    Colour,
+    Look,
+    Mood,
+    Person,
+    Piece,
+    Prop,
+    Shape,
+    Sign,
+    box,
+    disc,
+    picture,
+)
 
 Errand: TypeAlias = Literal["at old", "sent to old", "sent back", "at new", "saved"]
 Outcome: TypeAlias = Literal["", "mismatch", "holding", "bouncing", "undone", "insulted", "flattered"]
 
-_FISH, _SNAIL, _CLOCK = picture("tropical-fish"), picture("snail"), picture("alarm-clock")
+_SNAIL, _CLOCK = picture("snail"), picture("alarm-clock")
 _BUMP, _BAT = picture("collision"), picture("ping-pong")
 _ENVELOPE, _BOOMERANG = picture("envelope"), picture("boomerang")
 
 _SERVER_X, _QUEUE_X, _PAN_X, _READER_X = 186, 94, 78, 202
 _LINE_HEIGHT = 26
-_ARROW = "M-34-10h36v-13l32 23l-32 23v-13h-36z"
 _WEED = "M-26-14q-9-12 0-22t0-22M27-14q8-9 0-16t0-16"
-_DROPS = "".join(disc(*drop) for drop in ((-48, -112, 7), (-40, -140, 5), (52, -84, 6), (62, -60, 4)))
+_GUPPY: tuple[tuple[str, Colour, str], ...] = (
+    (
+        "fins",
+        "red",
+        "M-10 0Q-18-17-31-17Q-30-6-25 0Q-30 6-31 17Q-18 17-10 0zM14-13Q6-26-7-22L-3-8zM10 12Q6 22-4 21L0 9z",
+    ),
+    ("body", "gold", "M-16 0C-4-20 22-21 30-4L18 3L28 8C18 20-4 17-16 0z"),
+)
 _GREETINGS = {"sent to old": "Let me in!", "sent back": "You again?!", "at new": "Found it!"}
 _LOOKS: dict[str, Look] = {"an old bore": "bad", "a real genius": "good", "sort of": "wait", "truly": "wait"}
 
 
 def search(move: Move, errand: Errand, *, points_to_new: bool) -> Iterator[Piece]:
-    """Yield Ann at the server that she is using, and the librarian with the current directions."""
+    """Yield Ann at the server that she is using, and the librarian pointing at the one that she should use."""
     yield from _servers(move)
-    yield from _librarian("smug" if points_to_new else "calm", points_to_new=points_to_new)
+    yield _librarian("smug" if points_to_new else "calm", points_to_new=points_to_new)
     if errand == "saved":
         yield Person("Ann", _QUEUE_X, 4, "cheer", "happy", motion="bounce")
         yield Sign("Saved", _QUEUE_X, -120, "good", 20)
@@ -53,11 +72,10 @@ def guppy_eats_essay(move: Move) -> Iterator[Piece]:
     """Yield the guppy, which leaps out of the old server to catch Ann's save."""
     yield from new_server(move, _SERVER_X, is_alarmed=True)
     yield from _tank(-_SERVER_X)
-    yield Shape(_DROPS, "blue", -_SERVER_X, motion="bounce")
-    yield from page("essay", -128, -108, "lunch", turn=72)
-    yield Prop(_FISH, -172, -52, 124, is_flipped=True, turn=-8, motion="shake")
-    yield Sign("CHOMP!", -10, -132, "wait", 26, turn=6, motion="shake")
-    yield Person("Ann", -50, 4, "cheer", "shocked", is_flipped=True, turn=8)
+    yield from page("essay", -126, -119, "lunch", turn=76)
+    yield from _guppy(-162, -110, 2, turn=-14)
+    yield Sign("CHOMP!", 14, -132, "wait", 26, turn=6, motion="shake")
+    yield Person("Ann", -36, 4, "cheer", "shocked", is_flipped=True, turn=8)
     yield Person("Librarian", 84, 4, "run", "shocked", is_flipped=True)
     yield Sign("My fish!", 98, -106, "speech")
 
@@ -65,7 +83,7 @@ def guppy_eats_essay(move: Move) -> Iterator[Piece]:
 def wrong_door(move: Move) -> Iterator[Piece]:
     """Yield Ann running into the old server as her time runs out."""
     yield from _servers(move, is_alarmed=True)
-    yield from _librarian("shocked", points_to_new=True)
+    yield _librarian("shocked", points_to_new=True)
     yield Prop(_BUMP, -146, -48, 76, motion="shake")
     yield Person("Ann", -84, 0, "run", "silly", ESSAY, is_flipped=True, turn=-18, motion="shake")
     yield Sign("BONK!", -104, -128, "wait", 24, turn=-8, motion="shake")
@@ -123,7 +141,7 @@ def proofreading(old: Sequence[str], new: Sequence[str], outcome: Outcome) -> It
         yield from cabinet(-_PAN_X, "alarmed" if is_alarmed else "happy", is_old=True, width=146)
     else:
         yield from _tank(-_PAN_X, width=146)
-        yield Prop(_FISH, -_PAN_X, -24, 66, is_flipped=True, motion="sway")
+        yield from _guppy(-_PAN_X, -58, 1.4)
     yield from cabinet(_PAN_X, "alarmed" if is_alarmed else "happy" if new else "asleep", is_old=False, width=146)
     for text, x, key in ((old, -_PAN_X, "old"), (new, _PAN_X, "new")):
         yield from _phrases(text, x, -45 + len(text) * _LINE_HEIGHT / 2, key)
@@ -146,7 +164,7 @@ def _servers(move: Move, *, is_alarmed: bool = False) -> Iterator[Piece]:
         yield from old_server(move, -_SERVER_X, is_alarmed=is_alarmed)
     else:
         yield from _tank(-_SERVER_X)
-        yield Prop(_FISH, -_SERVER_X, -28, 58, is_flipped=True, motion="sway")
+        yield from _guppy(-_SERVER_X, -62)
     yield from new_server(move, _SERVER_X, is_alarmed=is_alarmed)
     if move.in_flight:
         yield from page(move.in_flight, _QUEUE_X - 14, -32, "file", turn=-10)
@@ -162,12 +180,17 @@ def _tank(x: float, width: float = 84) -> Iterator[Piece]:
     yield Shape(disc(20, -84, 4) + disc(12, -94, 3), "white", x)
 
 
-def _librarian(mood: Mood, *, points_to_new: bool) -> Iterator[Piece]:
-    turn = 0 if points_to_new else -180
-    yield Shape("M0 0v-140", "wood", width=7)
-    yield Shape(_ARROW, "gold", 0, -142, turn=turn, key="arrow")
-    yield Shape(_ARROW, "wood", 0, -142, 3, turn=turn, key="arrow edge")
-    yield Person("Librarian", 0, 4, "point", mood, is_flipped=not points_to_new)
+def _guppy(x: float, y: float, scale: float = 1, turn: float = 0) -> Iterator[Piece]:
+    """Yield an open-mouthed fish that faces right and is centred on (x, y)."""
+    for part, colour, path in _GUPPY:
+        scaled = re.sub(r"[\d.]+", lambda number: f"{float(number[0]) * scale:g}", path)
+        yield Shape(scaled, colour, x, y, turn=turn, key=f"guppy’s {part}")
+    yield Shape(disc(14 * scale, -6 * scale, 5.5 * scale), "white", x, y, turn=turn, key="guppy’s eye")
+    yield Shape(disc(15.5 * scale, -6 * scale, 2.8 * scale), "black", x, y, turn=turn, key="guppy’s pupil")
+
+
+def _librarian(mood: Mood, *, points_to_new: bool) -> Person:
+    return Person("Librarian", 0, 4, "point", mood, scale=1.1, is_flipped=not points_to_new)
 
 
 def _phrases(text: Sequence[str], x: float, bottom: float, key: str) -> Iterator[Piece]:
