@@ -30,7 +30,7 @@ _RING = picture("ring")
 _SIDES = {"Bob": -1, "Ann": 1}
 _CASES: dict[str, Colour] = {"Bob": "green", "Ann": "blue"}
 _FRIEND, _PHONE, _RESTAURANT = 202, 122, 154
-_STRIPES = "".join(box(x, -124, 17, 26, 6) for x in range(-68, 69, 34))
+_STRIPE_WIDTH = 22
 _CHECKS = "".join(box(x * 11 - 33, -8 - 11 * (x % 2), 11, 11, 1) for x in range(7))
 
 
@@ -129,11 +129,7 @@ def _dining(diner: Diner, *, have_split: bool) -> Iterator[Piece]:
     """Yield a friend at a table for two. Once the friends have split up, a stand-in takes the other seat."""
     side, is_pizza = _SIDES[diner.name], diner.wants == "Pizza"
     x = _RESTAURANT * side
-    yield Shape(box(0, 0, 146, 140), "wood", x, key=f"{diner.wants}: frame")
-    yield Shape(box(0, 0, 134, 134), "sand", x, key=f"{diner.wants}: wall")
-    yield Shape(box(0, -124, 152, 26, 6), "white", x, key=f"{diner.wants}: awning")
-    yield Shape(_STRIPES, "red" if is_pizza else "black", x, key=f"{diner.wants}: stripes")
-    yield Sign("Pizzeria" if is_pizza else "Sushi bar", x, -140)
+    yield from _shopfront(diner.wants, x, stripes=7)
     mood: Mood = "happy" if not have_split else "worried" if is_pizza else "shocked"
     yield Person(diner.name, x + 32 * side, 2, "stand", mood, scale=1.05, is_flipped=side > 0)
     if have_split:
@@ -151,62 +147,70 @@ def _gag(gag: Gag) -> Iterator[Piece]:
         yield Prop(_HEARTBREAK, 0, -40, 90, motion="shake")
 
 
-def _pizzeria() -> Iterator[Piece]:
-    yield Shape(box(0, 6, 460, 166, 8), "red", key="pizzeria")
-    yield Shape(box(0, -6, 440, 144), "pink", key="pizzeria: wall")
+def _shopfront(dish: str, x: float, *, stripes: int, height: float = 150) -> Iterator[Piece]:
+    """Yield a restaurant that is open to the street, under a scalloped awning with this many stripes."""
+    width, is_pizza = stripes * _STRIPE_WIDTH, dish == "Pizza"
+    yield Shape(box(0, 0, width - 12, height - 10), "wood", x, key=f"{dish}: frame")
+    yield Shape(box(0, 0, width - 24, height - 16), "sand", x, key=f"{dish}: wall")
+    edges = [stripe * _STRIPE_WIDTH - width / 2 for stripe in range(stripes)]
+    flaps = [
+        f"M{edge * 0.9:g} 0h{_STRIPE_WIDTH * 0.9:g}L{edge + _STRIPE_WIDTH:g} 20a11 9 0 0 1 {-_STRIPE_WIDTH} 0z"
+        for edge in edges
+    ]
+    yield Shape("".join(flaps), "white", x, -height, key=f"{dish}: awning")
+    yield Shape("".join(flaps[::2]), "red" if is_pizza else "black", x, -height, key=f"{dish}: stripes")
+    yield Sign("Pizzeria" if is_pizza else "Sushi bar", x, 10 - height)
+
+
+def _table(x: float) -> Iterator[Piece]:
+    yield Shape(box(0, 4, 82, 44, 6), "white", x, key="table")
+    yield Shape(_CHECKS, "red", x, key="table: checks")
 
 
 def _together(*, is_engaged: bool) -> Iterator[Piece]:
-    """Yield the inside of the pizzeria, with Bob and Ann on either side of one table."""
-    yield from _pizzeria()
-    yield Person("Bob", -130, 4, "point" if is_engaged else "cheer", "happy", scale=1.3)
-    yield Person("Ann", 110, 4, "cheer", "happy", scale=1.3, is_flipped=True, motion="bounce")
-    yield Shape(box(0, 4, 82, 44, 6), "white", key="table")
-    yield Shape(_CHECKS, "red", key="table: checks")
-    yield Prop(_FOOD["Pizza"], 0, -34, 46, key="Pizza for dinner")
-    yield Prop(_HEART, 6, -96, 46, turn=12, motion="bounce")
+    """Yield the pizzeria, with Bob and Ann on either side of one table."""
+    yield from _shopfront("Pizza", 0, stripes=15, height=166)
+    yield Person("Bob", -104, 6, "point" if is_engaged else "cheer", "happy", scale=1.2)
+    yield Person("Ann", 98, 6, "cheer", "happy", scale=1.2, is_flipped=True, motion="bounce")
+    yield from _table(0)
+    yield Prop(_FOOD["Pizza"], 4, -34, 42, key="Pizza for dinner")
+    yield Prop(_HEART, 8, -88, 42, turn=12, motion="bounce")
     if is_engaged:
-        yield Prop(_RING, -64, -62, 54, motion="bounce")
-        yield Sign("Yes!", 184, -114, "speech")
+        yield Prop(_RING, -44, -56, 46, motion="bounce")
+        yield Sign("Yes!", 104, -126, "speech")
 
 
 def _sushi_avalanche() -> Iterator[Piece]:
-    """Yield the inside of the sushi bar, where Ann is up to her neck in her order."""
-    yield Shape(box(0, 6, 460, 166, 8), "wood", key="sushi bar")
-    yield Shape(box(0, -6, 440, 144), "sand", key="sushi bar: wall")
-    yield from _window(-166, "Bob", "Pizza")
-    yield Person("Ann", 10, -12, "cheer", "shocked", scale=1.3, motion="shake")
-    for row, count in enumerate((7, 5, 3)):
+    """Yield the sushi bar, where Ann is up to her neck in her order."""
+    yield from _down_the_street(-176, "Bob", "Pizza")
+    yield from _shopfront("Sushi", 66, stripes=15, height=166)
+    yield Person("Ann", 2, -8, "cheer", "shocked", scale=1.15, motion="shake")
+    for row, count in enumerate((5, 4, 3)):
         for place in range(count):
-            x, tilt = 10 + (place - count // 2) * 40, (place * 17 + row * 11) % 40 - 20
-            yield Prop(_FOOD["Sushi"], x, 8 - 25 * row, 50, turn=tilt, key=f"sushi {row} {place}", motion="bounce")
-    yield Prop(_FOOD["Sushi"], 12, -138, 36, turn=10, key="sushi hat", motion="bounce")
-    yield Shape(box(0, 6, 70, 50), "black", 188, key="counter")
-    yield Prop(_OCTOPUS, 186, -38, 76, motion="sway")
-    yield Prop(_FOOD["Sushi"], 138, -62, 36, turn=-35, key="more sushi", motion="shake")
-    yield Sign("That’s the starter!", 144, -116, "speech")
+            x, tilt = 6 + (place - (count - 1) / 2) * 38, (place * 17 + row * 11) % 40 - 20
+            yield Prop(_FOOD["Sushi"], x, 12 - 22 * row, 46, turn=tilt, key=f"sushi {row} {place}", motion="bounce")
+    yield Shape(box(0, 4, 80, 36), "black", 164, key="counter")
+    yield Prop(_OCTOPUS, 162, -26, 72, motion="sway")
+    yield Sign("That’s the starter!", 142, -98, "speech")
 
 
 def _proposal() -> Iterator[Piece]:
-    """Yield the inside of the pizzeria, where Bob offers the ring to the bear in Ann's chair."""
-    yield from _pizzeria()
-    yield from _window(166, "Ann", "Sushi")
-    yield Person("Bob", -126, 4, "point", "sheepish", scale=1.15)
-    yield Prop(_RING, -68, -54, 46, motion="bounce")
-    yield Sign("Marry me?", -126, -128, "speech")
-    yield Shape(box(28, 4, 8, 104) + box(0, -34, 64, 8) + box(-26, 4, 8, 40), "wood", 66, key="chair")
-    yield Prop(_TEDDY, 56, -38, 82, motion="sway")
-    yield Sign("Yes!", 56, -122, "speech")
-    yield Shape(box(0, 4, 82, 44, 6), "white", -14, key="table")
-    yield Shape(_CHECKS, "red", -14, key="table: checks")
-    yield Prop(_FOOD["Pizza"], -12, -34, 40, key="Pizza for dinner")
-    yield Prop(_HEART, -10, -96, 40, turn=12, motion="bounce")
+    """Yield the pizzeria, where Bob offers the ring to the bear in Ann's chair."""
+    yield from _shopfront("Pizza", -66, stripes=15, height=166)
+    yield from _down_the_street(176, "Ann", "Sushi")
+    yield Person("Bob", -166, 6, "point", "sheepish", scale=1.05)
+    yield Prop(_RING, -110, -48, 46, motion="bounce")
+    yield Sign("Marry me?", -164, -108, "speech")
+    yield Shape(box(28, 4, 8, 90) + box(0, -24, 64, 8) + box(-26, 4, 8, 30), "wood", 38, key="chair")
+    yield Prop(_TEDDY, 30, -28, 78, motion="sway")
+    yield Sign("Yes!", 30, -108, "speech")
+    yield from _table(-54)
+    yield Prop(_FOOD["Pizza"], -52, -34, 40, key="Pizza for dinner")
 
 
-def _window(x: float, friend: str, dish: str) -> Iterator[Piece]:
-    """Yield a window with a view of the friend at the other restaurant."""
-    yield Shape(box(0, -52, 92, 90), "white", x, key="window")
-    yield Shape(box(0, -58, 80, 78), "water", x, key="window: glass")
-    yield Person(friend, x - 10, -54, "stand", "worried", scale=0.68)
-    yield Shape(box(0, -48, 100, 18), "white", x, key="window: sill")
-    yield Prop(_FOOD[dish], x + 24, -62, 32, key=f"{dish} for dinner")
+def _down_the_street(x: float, friend: str, dish: str) -> Iterator[Piece]:
+    """Yield the friend who is waiting alone at the other restaurant."""
+    yield from _shopfront(dish, x, stripes=5, height=126)
+    yield Person(friend, x, 0, "stand", "worried", scale=0.85, is_flipped=x > 0)
+    yield Shape(box(0, 4, 100, 28, 6), "white", x, key=f"{dish}: table")
+    yield Prop(_FOOD[dish], x, 2, 30, key=f"{dish} for dinner")
