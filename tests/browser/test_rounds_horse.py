@@ -11,7 +11,8 @@ JOB_DONE, QUESTION = "deliver coordinator>p1 _JobDone", "deliver coordinator>p1 
 
 
 def test_no_crash_beats_the_busy_sign_without_a_duplicate():
-    explore(**{**games.arguments(NAME), **BUSY_SIGN.arguments, "messages": "multiset"}).require_holds()
+    faults = {"messages": "multiset", "crashes": {"p1": 1}}
+    explore(**{**games.arguments(NAME), **BUSY_SIGN.arguments, **faults}).require_holds()
 
 
 def test_a_duplicate_from_an_earlier_job_releases_the_lock_for_the_parade():

@@ -16,7 +16,6 @@ from distlib.browser._board.tableaux.horse import Robot, pizza_delivery
 from distlib.browser._board.tableaux.pieces import Piece
 from distlib.node import Map, Message, Save, Send, SetTimer, World
 from distlib.puzzles import banks as mistakes
-from distlib.runtimes.trace import Kind
 
 JOB = "job"
 """The name of the timer that offers a robot a pizza delivery, and of the log entry that records its acceptance."""
@@ -260,6 +259,8 @@ def _jobs(world: World) -> list[Entry]:
 class _BusySign(Pizza):
     """Shows the sign on Rusty's disk, and the jobs that Rusty has accepted."""
 
+    without_plug = (MAYOR, RUSTY, SPARKY)
+
     def status(self, name: str, world: World) -> Label:
         if name != RUSTY or self.harm(world):
             return super().status(name, world)
@@ -286,8 +287,6 @@ class _BusySign(Pizza):
             return super().explain(step)
         before, after = change_in(step)
         was_busy = _is_busy(step.before)
-        if step.kind is Kind.START and was_busy:
-            return "Rusty’s disk still says BUSY. Your old trick won’t work this time."
         if step.subject == JOB:
             return "Rusty is BUSY, so it turns the order down." if was_busy else "Rusty is FREE, so it takes the order."
         match step.subject:
@@ -310,6 +309,10 @@ class _BusySign(Pizza):
             return "Rusty has promised to do both jobs!"
         if jobs and not _is_busy(world):
             return "Rusty has a job, but its disk says FREE!"
+        if not jobs:
+            return (
+                "Rusty is waiting for “Job done”." if _is_busy(world) else "Rusty is FREE for one job: parade or pizza."
+            )
         return super().warning(world)
 
 
@@ -339,24 +342,21 @@ _VOTE_THEN_SAVE = (
     ),
     Change(
         title="Add a BUSY sign",
-        rule="Rusty takes one job at a time: a pizza order or the parade. It’s then BUSY until it hears “Job done”.",
-        so_far=(
-            "Between parades, Rusty delivers pizza. It has just brought the mayor’s lunch, "
-            "and stays BUSY until the mayor’s “Job done” arrives."
-        ),
+        rule="When Rusty takes a job, it puts up a BUSY sign. It refuses other jobs until it hears “Job done”.",
+        so_far="Rusty also delivers pizza, and has just brought the mayor one. Start with the mayor’s “Job done”.",
         why=(
             "Your duplicate “Job done” was about the mayor’s pizza, but it marked Rusty FREE during another job. "
             "Databases call a BUSY sign a lock, and only the job that took a lock may release it."
         ),
-        hint="A crash can’t clear BUSY. Which message can, and could it arrive twice?",
+        hint="Rusty must accept both the parade and a pizza order. Which message clears BUSY, and can it arrive twice?",
         needs_resend=True,
-        boast="Fine, it saves first. Crash it all you like: BUSY means BUSY.",
+        boast="Rusty saves first now, so crashes can’t help you. And BUSY means BUSY.",
         last_word="On the bright side, it arrived in under 30 minutes.",
         star=2,
         display=_BusySign(),
         arguments={
             **_after_delivery(),
-            "crashes": {RUSTY: 1},
+            "crashes": 0,
             "always": {"one job at a time": one_job_at_a_time},
         },
     ),

@@ -24,7 +24,7 @@ _HALF, _TWO_HEADS, _NO_HORSE = "Half a horse", "A horse with two heads", "A para
 _VERDICTS = {
     _HALF: "One end is parading, and the other has gone fishing.",
     _TWO_HEADS: "The horse is setting off in both directions.",
-    _NO_HORSE: "The mayor shouted “Go!”, and both ends went fishing.",
+    _NO_HORSE: "The parade is on, but both robots have pulled out.",
 }
 _STATUSES = {
     "": Label("no promise"),
@@ -237,7 +237,7 @@ def _explain_robot(step: Happening, before: str, after: str) -> str:
     if before == after:
         return f"{robot} has gone fishing for good." if after == tpc.ABORTED else f"{robot} is already dressed."
     if after == tpc.ABORTED:
-        return f"{robot} takes the day off, and goes fishing."
+        return f"{robot} hears that the parade is off, and goes fishing."
     if _robots_that_are(tpc.ABORTED, step.after):
         return f"{robot} trots proudly into the parade, alone."
     if _robots_that_are(tpc.COMMITTED, step.before):
@@ -259,10 +259,11 @@ class _VoteThenSave(Horse):
     title = "Vote, then save"
     plays_on = True
     story = (
-        "Two robots share a horse costume. Once both have said yes, the mayor shouts “Go!” to start the parade. "
-        "A robot says yes first, and then saves it; if it’s asked “Still on?” with nothing saved, it pulls out."
+        "Two robots, Rusty and Sparky, share a horse costume. "
+        "Once both have said yes, the mayor shouts “Go!” to start the parade. "
+        "Sparky tells the mayor “Yes” first, and only then saves that promise to disk."
     )
-    goal = "Make Rusty march without Sparky."
+    goal = "Make Sparky pull out, but start the parade."
     on_loss = "A lost message only makes a robot late. Sparky has to pull out for good."
     normal = "Both robots say yes, the mayor shouts “Go!”, and the village gets a whole horse."
     boast = "Two robots, one horse costume. Even a crash won’t stop this parade."
@@ -270,7 +271,7 @@ class _VoteThenSave(Horse):
     without_plug = (MAYOR, RUSTY)
     without_timers = (SPARKY,)
     prelude = (REQUEST, "deliver coordinator>p1 Prepare", "deliver p1>coordinator Vote")
-    opening = "Rusty has promised to be the tail. The mayor will shout “Go!” if Sparky agrees to be the head."
+    opening = "Rusty has said yes. If Rusty asks “Still on?” and Sparky remembers no promise, Sparky pulls out."
     experiments = (
         Experiment(
             "Absentee ballot",
@@ -330,6 +331,11 @@ class _VoteThenSave(Horse):
                 "Only a Sparky who has quit for good leaves half a horse."
             )
         return super().explain(step)
+
+    def warning(self, world: World) -> str:
+        if state_of(MAYOR, world) == tpc.COMMITTED and state_of(SPARKY, world) == tpc.ABORTED:
+            return "Sparky is out. Now Rusty needs “Go!”"
+        return super().warning(world)
 
     def is_redundant(self, target: str, message: Any) -> bool:
         return target != SPARKY if isinstance(message, tpc.Ask) else super().is_redundant(target, message)

@@ -57,9 +57,9 @@ TAKEAWAYS = {
     ),
     "vote, then save": Takeaway(
         "Write-ahead logging",
-        "Rusty’s yes is a promise, and a promise has to survive a crash. That is why PostgreSQL’s PREPARE TRANSACTION "
-        "writes the transaction to disk before it returns. The rule holds wherever one machine relies on another: "
-        "save, then send.",
+        "A robot’s yes is a promise, so it must survive a crash. A database keeps its promises in a log: a file on "
+        "disk that it appends to, and rereads after a restart. The log is called write-ahead because each entry is "
+        "written before the database acts on it or says yes. Save, then send.",
         farewell="They’ve offered me a job in next year’s parade. Guess which end.",
     ),
     "a deaf bank": Takeaway(
