@@ -259,7 +259,9 @@ class _OneDesk(PizzaOrder):
             return Stake("Both orders are off.")
         if tpc.states(world)[BIG].get(MANAGER) == tpc.ABORTED:
             return Stake("The manager remembers that the $1,000 order is off.")
-        return Stake("Alice is waiting to hear “$10 ready”." if ALICE not in small else "Alice has approved $10.")
+        return Stake(
+            "Alice will say “Go ahead” once she hears “$10 ready”." if ALICE not in small else "Alice has approved $10."
+        )
 
 
 def _explain_desk(step: Happening) -> str:
@@ -285,13 +287,13 @@ _DEAF_BANK = (
     Change(
         title="Shred the paperwork",
         star=0,
-        rule="On “Go ahead”, the manager pays the order on file. Then he shreds it, to save space.",
-        so_far="Alice wants 100 pizzas again, and this time she means it.",
+        rule="The manager now shreds each order after paying it, so he has no record that he ever saw it.",
+        so_far="Alice has sent an order. The manager will say “Ready”, she’ll reply “Go ahead”, and then he’ll pay.",
         hint="Resend duplicates a letter that you have delivered. When would an old order look new to him?",
         needs_resend=True,
         why=(
-            "The manager had shredded the order, so its duplicate looked new. A second “Go ahead” made him pay again. "
-            "A server can only recognize a duplicate if it has kept a record."
+            "You sent the order again after the manager shredded it, so it looked new, and a second “Go ahead” made "
+            "him pay again. Spotting repeated messages is called deduplication, and it only works if you keep records."
         ),
         boast="I’ve bought a shredder! He can’t pay an order twice if it’s confetti.",
         last_word="We have no record of charging her twice. Or once.",
@@ -306,13 +308,13 @@ _DEAF_BANK = (
     Change(
         title="One order at a time",
         star=1,
-        rule="The manager’s desk holds one order. “Go ahead” pays whichever is there, and “Cancel” bins it.",
-        so_far="Round 1’s proof covered one order. Now Alice has cancelled 100 pizzas ($1,000) and ordered one ($10).",
+        rule="The manager’s desk fits one order. Whichever it is, he pays it on “Go ahead” or bins it on “Cancel”.",
+        so_far="Alice sent a $1,000 order, then “Cancel”, then a $10 order for one pizza. Nothing has arrived yet.",
         hint="Alice says “Go ahead” only after “$10 ready”. Could a different order be on the desk by then?",
         why=(
-            "You swapped the orders, so the “Go ahead” for $10 paid the cancelled $1,000. Round 1’s proof assumed a "
-            "single order. With two, every message must say which order it means, using a number that databases call "
-            "a transaction ID."
+            "You swapped the orders on the desk, so Alice’s “Go ahead” for $10 paid the cancelled $1,000. Her letters "
+            "never said which order they meant. Databases prevent this by putting a number, the transaction ID, on "
+            "every message."
         ),
         boast="No more shredder, so duplicates won’t fool him. I’ve shrunk his desk instead.",
         last_word="In fairness, it came with a free dip.",

@@ -239,12 +239,12 @@ def _draft(early: str, forget: str) -> Draft:
 
 BLUEPRINTS = {
     "a deaf bank": Blueprint(
-        goal="After “Cancel”, the manager never starts on that order.",
+        goal="Make “Cancel” work even if it overtakes its order.",
         premise="Every letter now carries an order number. The engineer can delay or duplicate any of them.",
         decisions=(
             Decision(
                 "early",
-                "What does he do with “Cancel #1”?",
+                "What should the manager do?",
                 (
                     Option("next", "Refuse the next order", "The cancelled order must be just behind.", "shield"),
                     Option("disk", "Write down “#1 is off”", "File a note on an order he has never seen.", "page"),

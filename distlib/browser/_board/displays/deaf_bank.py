@@ -28,7 +28,7 @@ Card = tuple[Label, Entry]
 """An actor's status and picture."""
 CARDS: dict[str, dict[str, Card]] = {
     ALICE: {
-        "": (Label("waiting for “Ready”"), Entry("Wants 100 pizzas", is_firm=False, symbol="pizza")),
+        "": (Label("waiting for the bank"), Entry("Wants 100 pizzas", is_firm=False, symbol="pizza")),
         tpc.COMMITTED: (Label("has said “Go ahead”", "good"), Entry("Pizza party!", shade=2, symbol="pizza")),
         tpc.ABORTED: (Label("has cancelled"), Entry("Tea and toast instead", symbol="cup")),
     },
@@ -215,7 +215,7 @@ class _DeafManager(PizzaOrder):
 
     title = "A deaf bank"
     story = (
-        "Alice orders 100 pizzas. Her bank manager counts out the $1,000 in pennies, and says “Ready”. "
+        "Alice orders her bank to pay for 100 pizzas. The manager counts out $1,000 in pennies, and says “Ready”. "
         "If she says “Go ahead”, he pays. If she says “Cancel”, he stops."
     )
     goal = "Make Alice pay for a cancelled order."
@@ -223,7 +223,7 @@ class _DeafManager(PizzaOrder):
     boast = "One word from Alice, and all work stops. My bank is a very good listener."
     last_word = "My bank may be deaf, but it never loses a penny."
     prelude = (REQUEST, "deliver coordinator>p2 Prepare", "deliver p2>coordinator Vote")
-    opening = "Alice has ordered 100 pizzas. Normally the manager says “Ready”, she says “Go ahead”, and he pays."
+    opening = "Alice has sent her bank an order to pay for 100 pizzas. She can still change her mind."
     experiments = (
         Experiment(
             "La la la",
@@ -246,16 +246,16 @@ class _DeafManager(PizzaOrder):
     )
     guarantees = (
         Guarantee(
-            "The bank does no work after reading “Cancel”.",
+            "No money is counted after “Cancel” arrives.",
             lambda step: _has_wasted_work(step.after) and not _has_wasted_work(step.before),
             hint="Letters can overtake each other on the way. What if there’s nothing to cancel yet?",
             headline="100,000 pennies for nothing",
             why=(
                 "You let “Cancel” overtake the order. The manager had nothing to cancel yet, so he ignored it. Then "
-                "the order came, and he started counting. The first message sent isn’t always the first to arrive."
+                "the order came, and he started counting. Overtaking like this is called message reordering."
             ),
             last_word="He needed the exercise. You should see the muscles on his thumbs.",
-            rule="The manager opens letters as they arrive. An order makes him count money; “Cancel” stops him.",
+            rule="When the manager gets an order, he counts out the money. “Cancel” stops any order on his desk.",
             on_loss="A lost “Cancel” doesn’t count. He must get it first, and then start work.",
             dead_end=lambda world: (
                 "He has already counted the pennies, and he won’t count them twice." if state_of(MANAGER, world) else ""
@@ -278,7 +278,7 @@ class _DeafManager(PizzaOrder):
         ),
         Guarantee(
             "Alice never pays for a cancelled order.",
-            rule="The bank pays only on Alice’s “Go ahead”. She has one order, and sends that or “Cancel”, never both.",
+            rule="The bank pays only if Alice says “Go ahead”. She says either “Go ahead” or “Cancel”, never both.",
         ),
     )
     hint = "Her money moves only after “Go ahead”. Can you get Alice to say that once she has cancelled?"

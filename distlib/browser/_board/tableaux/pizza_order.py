@@ -1,4 +1,4 @@
-"""The pizza order: Alice at her dinner table, and the bank manager at a desk on which he counts out pennies."""
+"""The pizza order: Alice and her dinner, and the bank manager at a desk on which he counts out pennies."""
 
 from __future__ import annotations
 
@@ -11,15 +11,10 @@ from distlib.browser._board.tableaux.pieces import Person, Piece, Prop, Shape, S
 Dinner: TypeAlias = Literal["wanted", "approved", "served", "cancelled"]
 Gag: TypeAlias = Literal["", "avalanche", "beach", "paid twice", "museum", "crossword"]
 
-_PIZZA, _TOAST, _TEA, _THUMB = picture("pizza"), picture("bread"), picture("hot-beverage"), picture("thumbs-up")
-_CROSSWORD, _COIN, _BIN, _MUSIC = (
-    picture("newspaper"),
-    picture("coin"),
-    picture("wastebasket"),
-    picture("musical-notes"),
-)
+_PIZZA, _TEA, _THUMB = picture("pizza"), picture("hot-beverage"), picture("thumbs-up")
+_CROSSWORD, _COIN, _BIN = picture("newspaper"), picture("coin"), picture("wastebasket")
 _LETTER, _ORDER, _TOMBSTONE = picture("envelope"), picture("page-facing-up"), picture("headstone")
-_CUTLERY, _SPARKLES, _WINGS = picture("fork-and-knife"), picture("sparkles"), picture("money-with-wings")
+_CUTLERY, _SPARKLES = picture("fork-and-knife"), picture("sparkles")
 _PARASOL, _DRINK, _CRAB, _WEB = (
     picture("umbrella-on-ground"),
     picture("tropical-drink"),
@@ -27,9 +22,9 @@ _PARASOL, _DRINK, _CRAB, _WEB = (
     picture("spider-web"),
 )
 _PIG = picture("pig")
-_ALICE = Person("Alice", -198, 4, scale=1.1)
-_MANAGER = Person("Bank manager", 196, 4, scale=1.1, is_flipped=True)
-_TABLE_X, _BIN_X, _DESK_X, _TOP = -118, -18, 92, -44
+_ALICE = Person("Alice", -184, 4, scale=1.2)
+_MANAGER = Person("Bank manager", 186, 4, scale=1.2, is_flipped=True)
+_BIN_X, _DESK_X, _TOP = -22, 84, -44
 
 
 @dataclass(frozen=True)
@@ -58,6 +53,9 @@ def pizza_order(office: Office) -> Iterator[Piece]:
     if office.gag == "museum":
         yield from _museum()
         return
+    if office.gag == "paid twice":
+        yield from _second_delivery(office)
+        return
     yield from _alice(office)
     if office.gag == "beach":
         yield from _beach()
@@ -68,37 +66,31 @@ def pizza_order(office: Office) -> Iterator[Piece]:
         yield from _desk(office)
         yield from _manager(office)
     if office.has_shredder:
-        yield from _shredder(office)
+        yield from _shredder(office, _BIN_X)
     elif office.note:
         yield Prop(_TOMBSTONE, _BIN_X, 6, 76, motion="bounce")
         yield Sign(office.note, _BIN_X, -72, "good", key="note")
-    else:
-        yield from _bin(office)
-    if office.gag == "paid twice":
-        yield from _second_bill()
+    elif office.in_bin:
+        yield from _bin(office, -70 if office.gag == "avalanche" else _BIN_X)
+
+
+def _dream(pizzas: int) -> Iterator[Piece]:
+    """Yield a thought bubble that holds Alice's dinner."""
+    yield Shape(box(0, -112, 116, 56, 26) + disc(-56, -106, 6) + disc(-68, -98, 4), "white", -74)
+    yield Prop(_PIZZA, -102, -120, 42, key="dream")
+    yield Sign(str(pizzas), -54, -125, "wait", 19, key="pizzas")
 
 
 def _alice(office: Office) -> Iterator[Piece]:
-    """Yield Alice and her dinner, which is pale until it has been paid for."""
-    yield Shape("M-30 4v-30M30 4v-30", "wood", _TABLE_X, width=7)
-    yield Shape("M-46-44h92l5 28h-102z", "red", _TABLE_X)
-    yield Shape("M-48-22h96", "white", _TABLE_X, width=4, is_dashed=True)
-    is_faint = office.dinner != "served"
-    if office.dinner == "cancelled":
-        yield Prop(_TOAST, _TABLE_X, _TOP + 4, 52, motion="bounce")
-    elif office.pizzas == 1:
-        yield Shape(disc(0, 0, 36, 6), "white", _TABLE_X, _TOP - 2)
-        yield Prop(_PIZZA, _TABLE_X, _TOP, 60, is_faint=is_faint)
-    else:
-        yield from _boxes("dinner", _TABLE_X, _TOP, is_faint=is_faint)
-    if office.paid and office.gag != "paid twice":
-        yield Sign(f"${office.paid:,} paid", _TABLE_X, 6, "good", key="bill")
+    """Yield Alice, who dreams of her dinner until it has been paid for."""
+    if office.dinner in ("wanted", "approved") and not office.gag:
+        yield from _dream(office.pizzas)
+    if office.paid:
+        yield Sign(f"${office.paid:,} paid", -170, -138, "good", key="bill")
     match office.gag or office.dinner:
         case "beach":
             yield replace(_ALICE, pose="carry", mood="suspicious", holding=_LETTER)
-            yield Sign("It says “Ready”", -165, -126, "speech")
-        case "paid twice":
-            yield replace(_ALICE, pose="cheer", mood="shocked", motion="shake")
+            yield Sign("It says “Ready”", -165, -134, "speech")
         case "avalanche":
             yield replace(_ALICE, pose="shrug", mood="shocked", holding=_TEA)
         case "cancelled":
@@ -106,22 +98,20 @@ def _alice(office: Office) -> Iterator[Piece]:
         case "approved":
             yield replace(_ALICE, pose="wave", mood="happy", holding=_THUMB)
         case "wanted":
-            yield replace(_ALICE, pose="carry", holding=_CUTLERY)
+            yield _ALICE
         case _:
             yield replace(_ALICE, pose="cheer", mood="happy", holding=_PIZZA, motion="bounce")
 
 
-def _boxes(key: str, x: float, y: float, *, is_faint: bool = False, turn: float = 0) -> Iterator[Piece]:
+def _boxes(key: str, x: float, y: float, *, turn: float) -> Iterator[Piece]:
     """Yield a tower of pizza boxes."""
-    places = [(shift, -14 * level) for level, shift in enumerate((0, 4, -3, 3, -4, 2))]
+    places = [((0, 4, -3, 3, -4)[level % 5], -14 * level) for level in range(12)]
     lids = "".join(box(dx, dy, 68, 13, 2) for dx, dy in places)
-    outline = Shape(lids, "wood", x, y, 2, key=f"{key} edges", is_faint=is_faint, turn=turn)
+    outline = Shape(lids, "wood", x, y, 2, key=f"{key} edges", turn=turn)
     yield replace(outline, colour="white", width=0, key=f"{key} boxes")
     yield outline
     labels = "".join(f"M{dx - 14} {dy - 6}h28" for dx, dy in places)
     yield replace(outline, path=labels, colour="red", width=4, key=f"{key} labels")
-    if not turn:
-        yield Prop(_PIZZA, x, y - 80, 44, is_faint=is_faint)
 
 
 def _pennies(x: float, y: float, *, across: int, rows: int) -> Iterator[Piece]:
@@ -141,6 +131,8 @@ def _bare_desk(x: float, width: float) -> Iterator[Piece]:
 
 def _desk(office: Office) -> Iterator[Piece]:
     yield from _bare_desk(_DESK_X, 70 if office.has_small_desk else 120)
+    if not office.on_desk:
+        yield Sign("Bank", _DESK_X, -5, size=15)
     if office.on_desk:
         across = 7 if office.on_desk > 10 else 3
         yield from _pennies(_DESK_X, _TOP, across=across, rows=across)
@@ -148,7 +140,6 @@ def _desk(office: Office) -> Iterator[Piece]:
     elif office.has_put_pennies_away:
         yield Prop(_COIN, _DESK_X + 4, _TOP - 56, 30, motion="bounce")
         yield Prop(_PIG, _DESK_X, _TOP + 4, 88, motion="bounce")
-        yield Prop(_SPARKLES, _DESK_X - 44, _TOP - 62, 34)
     elif office.gag == "crossword":
         yield Prop(_CROSSWORD, _DESK_X, _TOP + 2, 76, motion="bounce")
         yield Prop(_SPARKLES, _DESK_X + 20, -116, 44, motion="bounce")
@@ -160,52 +151,53 @@ def _manager(office: Office) -> Iterator[Piece]:
     elif office.on_desk:
         yield replace(_MANAGER, pose="point", mood="smug", holding=_COIN)
     else:
-        yield replace(_MANAGER, pose="carry", mood="happy" if office.is_deaf else "calm", holding=_CROSSWORD)
+        yield replace(_MANAGER, mood="happy" if office.is_deaf else "calm")
     if office.is_deaf:
-        yield Shape("M-26 0c-4-46 56-46 52 0", "black", _MANAGER.x, -86, width=5)
-        yield Shape(disc(-27, 0, 10, 14) + disc(27, 0, 10, 14), "pink", _MANAGER.x, -82)
-        yield Prop(_MUSIC, 142, -92, 32, motion="sway")
+        yield Shape("M-28 0c-4-46 60-46 56 0", "black", _MANAGER.x, -94, width=5)
+        yield Shape(disc(-30, 0, 10, 14) + disc(30, 0, 10, 14), "pink", _MANAGER.x, -90)
     if office.remark:
-        yield Sign(office.remark, 178, -128, "speech", key="remark")
+        yield Sign(office.remark, 174, -136, "speech", key="remark")
 
 
-def _bin(office: Office) -> Iterator[Piece]:
-    if office.in_bin:
-        yield Prop(_LETTER if office.in_bin == "cancel" else _ORDER, _BIN_X - 4, -28, 44, turn=14, motion="bounce")
-    yield Prop(_BIN, _BIN_X, 6, 54)
+def _bin(office: Office, x: float) -> Iterator[Piece]:
+    yield Prop(_LETTER if office.in_bin == "cancel" else _ORDER, x - 4, -28, 44, turn=14, motion="bounce")
+    yield Prop(_BIN, x, 6, 54)
     if office.in_bin == "cancel":
-        yield Sign("Cancel", _BIN_X, -64, "bad", turn=-8, motion="bounce")
+        yield Sign("Cancel", x, -64, "bad", turn=-8, motion="bounce")
 
 
-def _shredder(office: Office) -> Iterator[Piece]:
+def _shredder(office: Office, x: float) -> Iterator[Piece]:
     """Yield the shredder. The order waits in its slot until it has been paid, and then comes out in strips."""
     if office.on_desk:
-        yield Prop(_ORDER, _BIN_X, -56, 52, motion="bounce")
-    yield Shape(box(0, 4, 62, 54), "slate", _BIN_X)
-    yield Shape(box(0, -46, 72, 20), "black", _BIN_X)
-    yield Shape("M-28-60" + "l4 8l4-8" * 7, "white", _BIN_X, width=2.5)
+        yield Prop(_ORDER, x, -56, 52, motion="bounce")
+    yield Shape(box(0, 4, 62, 54), "slate", x)
+    yield Shape(box(0, -46, 72, 20), "black", x)
+    yield Shape("M-28-60" + "l4 8l4-8" * 7, "white", x, width=2.5)
     if office.paid:
-        strips = "".join(f"M{x} -44q6 10 0 20t0 {18 + x % 7}" for x in range(-22, 23, 11))
-        yield Shape(strips, "white", _BIN_X, width=4, motion="shake")
+        strips = "".join(f"M{dx} -44q6 10 0 20t0 {18 + dx % 7}" for dx in range(-22, 23, 11))
+        yield Shape(strips, "white", x, width=4, motion="shake")
 
 
-def _second_bill() -> Iterator[Piece]:
-    yield from _boxes("extra", -150, -108, turn=-52)
-    for x, y in ((-10, -96), (88, -84)):
-        yield Prop(_WINGS, x, y, 74, motion="bounce")
-        yield Sign("$1,000", x, y + 20, "bad", 20, turn=-6)
+def _second_delivery(office: Office) -> Iterator[Piece]:
+    """Yield Alice between two teetering towers of pizza, and the manager beside his shredder."""
+    for key, x, turn in (("dinner", -194, 5), ("extra", -18, -5)):
+        yield from _boxes(key, x, 4, turn=turn)
+        yield Sign("$1,000", x, -14, "bad", 19, turn=turn)
+    yield replace(_ALICE, x=-106, pose="cheer", mood="shocked", motion="shake")
+    yield from _shredder(office, 100)
+    yield from _manager(replace(office, remark="Same again?"))
 
 
 def _avalanche() -> Iterator[Piece]:
     """Yield the manager, up to his neck in pennies."""
-    yield replace(_MANAGER, x=115, y=-40, pose="cheer", mood="silly", holding=_COIN, motion="shake")
-    yield from _pennies(115, 8, across=17, rows=7)
-    yield Sign("…100,000!", 10, -124, "wait", 20, turn=-6, motion="shake")
+    yield replace(_MANAGER, x=106, y=-40, pose="cheer", mood="silly", holding=_COIN, motion="shake")
+    yield from _pennies(106, 8, across=16, rows=7)
+    yield Sign("…100,000!", -16, -128, "wait", 20, turn=-6, motion="shake")
 
 
 def _beach() -> Iterator[Piece]:
-    yield from _bare_desk(-14, 90)
-    yield Prop(_WEB, -18, _TOP, 50)
+    yield from _bare_desk(-44, 90)
+    yield Prop(_WEB, -48, _TOP, 50)
     yield Shape("M-100 0v-34" + "q12-12 25 0" * 8 + "v34z", "blue", 140, -6)
     yield Shape(disc(0, 0, 106, 16), "gold", 138, -4)
     yield Prop(_PARASOL, 175, 0, 150)
