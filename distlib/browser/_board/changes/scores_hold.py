@@ -9,7 +9,7 @@ from typing import Any, ClassVar
 from distlib.browser._board.changes.change import Change
 from distlib.browser._board.changes.scores import PAGE
 from distlib.browser._board.display import Entry, Happening, Label, Stake
-from distlib.browser._board.displays.scores import Leased, lease_clock
+from distlib.browser._board.displays.scores import UNAWARE, Leased, lease_clock
 from distlib.browser._board.displays.scores_nodes import site
 from distlib.browser._board.displays.scores_story import FANS, SCORE, Scores, holder_of, node_of
 from distlib.browser._board.tableaux.scores import Doing, Gag
@@ -110,7 +110,7 @@ def _caches_no_error(world: World) -> bool:
 class _Holding(Scores):
     """Shows a reporter who puts callers on hold, and fans who believe whatever they hear."""
 
-    goal = "Get nonsense onto the scoreboard."
+    goal = "Make the scoreboard say “Please hold”."
     timers: ClassVar = Leased.timers
 
     def action(self, name: str, timer: Hashable, world: World) -> str:
@@ -124,7 +124,7 @@ class _Holding(Scores):
             return Label("wants a turn", "wait")
         if node_of("cache", world).pages and node.heard:
             return Label("has the score", "good") if node.heard == SCORE else Label("humming along")
-        return Label("has the lease" if holder_of(world) == FANS[name] else "lease expired", "wait")
+        return Label("has the lease", "wait") if holder_of(world) == FANS[name] else UNAWARE[name]
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
         node = node_of(name, world)
@@ -221,12 +221,13 @@ ON_HOLD = Change(
     title="One call at a time",
     boast="No more stampedes, and only the lease holder’s post counts. Enjoy the music!",
     last_word="In my defence, that nonsense had a perfectly valid lease.",
-    rule="A new call puts the previous caller on hold. Fans automatically post whatever they hear.",
+    rule="When another call arrives, the fan on the line hears “Please hold”. Fans post whatever they hear.",
     so_far="Ann has the lease, and has just dialled. Bob wants the score too. You can’t lose messages.",
     hint="A fan on hold posts nonsense. Whose post would be accepted, and whose call must therefore arrive last?",
     why=(
-        "The call that arrived last was the older one, so the reporter put the lease holder on hold. That fan’s lease "
-        "was valid, so the nonsense went up. The scoreboard is a cache, and real ones store error pages too."
+        "You delayed one fan’s call until the other fan had the lease and was on the line. The lease holder heard "
+        "“Please hold” and posted it, and the scoreboard checked only the lease. Real caches store error pages in "
+        "the same way."
     ),
     star=2,
     display=_Holding(),

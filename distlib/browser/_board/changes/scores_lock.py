@@ -198,8 +198,8 @@ CHECKS = Change(
     boast="Go on, send Ann to bed. This time I’ll notice!",
     last_word="I asked “Still there?” Perhaps I should have asked “Getting anywhere?”",
     star=0,
-    rule="The scoreboard checks on the fan whose turn it is. No reply? The other fan takes over.",
-    so_far="Ann will answer checks once she hears “Your turn”. You may lose one message.",
+    rule="The scoreboard now asks “Still there?” A fan who replies keeps the turn, and a silent fan loses it.",
+    so_far="Once Ann gets “Your turn”, she’ll phone the reporter and answer checks. You may lose one message.",
     hint="A silent fan gets replaced. Could Ann keep replying, and yet never hear the score?",
     why=(
         "You cut the fan off from the reporter, but let “Still here!” through, so the turn never ends. That reply is "

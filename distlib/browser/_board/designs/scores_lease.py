@@ -12,6 +12,7 @@ from distlib.browser._board.changes.scores_lease import NEW, OLD, Cache, Fill, L
 from distlib.browser._board.changes.script import Move
 from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option, Panel
 from distlib.browser._board.display import Entry, Label, Stake
+from distlib.browser._board.displays.scores import UNAWARE
 from distlib.browser._board.displays.scores_nodes import runs, site
 from distlib.browser._board.displays.scores_story import FANS, Scores, is_fetching, node_of
 from distlib.browser._board.tableaux.scores import Doing, Gag
@@ -101,7 +102,7 @@ class _Designed(Live):
         if name == "r2" and not _caches_no_error(world):
             return Label("humming along")
         if name in FANS and is_fetching(name, world) and node_of("cache", world).holder != name:
-            return Label("no lease", "wait")
+            return UNAWARE[name]
         return super().status(name, world)
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
@@ -185,7 +186,7 @@ _ENDINGS: dict[str, dict[str, Any]] = {
             *_BOB_POSTS_NONSENSE,
         ),
         "why": (
-            f"Bob’s call can arrive before Ann’s older one. He then hears “{ERROR}” and posts it, and the "
+            f"If Bob is on the line when Ann’s delayed call arrives, he hears “{ERROR}” and posts it. The "
             "scoreboard accepts it because he has the current lease."
         ),
         "last_word": "I learned that one from you.",
@@ -200,7 +201,7 @@ _ENDINGS: dict[str, dict[str, Any]] = {
             *_BOB_POSTS_NONSENSE,
         ),
         "why": (
-            f"Bob’s call can arrive after Ann’s older one. He then hears “{ERROR}” and posts it, and the "
+            f"If Ann is on the line when Bob’s call arrives, he hears “{ERROR}” and posts it. The "
             "scoreboard accepts it because he has the current lease."
         ),
         "last_word": "You swapped the rule, so I swapped the calls.",
@@ -211,9 +212,9 @@ _ENDINGS: dict[str, dict[str, Any]] = {
             *_BOTH_DIAL,
             Move(_BOBS_CALL),
             Move(_OLD_POST, f"First, the stale {OLD}. It says “lease 1”, but the current lease is 3. Refused!"),
-            Move(_ANNS_CALL, "Next, the late call. Lease 2 is older than lease 3, so Ann goes on hold."),
+            Move(_ANNS_CALL, "Next, the late call. Ann has lease 2 and Bob has lease 3, so Ann goes on hold."),
             Move("deliver database>r1", f"Ann hears “{ERROR}”, and posts it."),
-            Move("deliver r1>cache Fill(page page 1, lease 2", "The nonsense comes from the older lease. Refused!"),
+            Move("deliver r1>cache Fill(page page 1, lease 2", "Her post says “lease 2”, not 3. Refused!"),
             Move("timer database", "Nobody has interrupted Bob’s call."),
             Move("deliver database>r2", f"{NEW}! Bob has the right score."),
             Move("deliver r2>cache Fill", f"Lease 3 is the current lease, so up goes {NEW}."),
@@ -221,8 +222,8 @@ _ENDINGS: dict[str, dict[str, Any]] = {
             Move("deliver cache>r1 _Hit", f"{NEW}! Ann can stop humming."),
         ),
         "why": (
-            "Hold music stops a stampede. Nonsense and stale scores can’t stick, because the scoreboard "
-            "refuses posts from older leases. A number that shuts out earlier holders is called a fencing token."
+            "Only the fan with the lower lease number hears “Please hold”, and the scoreboard accepts only the current "
+            "number, so neither nonsense nor a stale score sticks. A number used like this is called a fencing token."
         ),
         "last_word": "Checking ticket numbers. In football! Who’d have thought?",
     },
@@ -243,16 +244,16 @@ BLUEPRINTS = {
         decisions=(
             Decision(
                 "drops",
-                "Who hears “Please hold”?",
+                "Who has to wait on hold?",
                 (
-                    Option("first", "The first call goes on hold", "A new call takes over the line.", "phone"),
-                    Option("second", "The second call goes on hold", "Nobody gets interrupted.", "pause"),
-                    Option("older", "The older lease goes on hold", "Lease 2 gives way to lease 3.", "timer"),
+                    Option("first", "The fan already on the line waits", "An incoming call takes over.", "phone"),
+                    Option("second", "The incoming call waits", "Nobody gets interrupted.", "pause"),
+                    Option("older", "The lower lease number waits", "Lease 2 gives way to lease 3.", "timer"),
                 ),
                 (
                     Panel("ann/worried stopwatch", "Ann dials with lease 2. Then her ten seconds run out."),
                     Panel("bob/happy mobile-phone", "Bob gets lease 3, and dials too."),
-                    Panel("telephone violin", "Two calls, one reporter. Somebody gets the violins."),
+                    Panel("telephone @database", "Either call may reach the reporter first."),
                 ),
             ),
             Decision(

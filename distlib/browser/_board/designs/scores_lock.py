@@ -273,7 +273,7 @@ def _draft(calling: str, crossing: str) -> Draft:
 
 BLUEPRINTS = {
     "a page for two": Blueprint(
-        goal="Get the score up.",
+        goal="Make sure the score gets posted.",
         premise="Fix lost calls first, then the deadlock. Messages can be slow or lost. If Ann sleeps, Bob takes over.",
         decisions=(
             Decision(

@@ -23,6 +23,9 @@ from distlib.browser._board.displays.scores_story import (
 from distlib.browser._board.tableaux.scores import Doing, Gag
 from distlib.node import World
 
+UNAWARE = {"r1": Label("thinks it’s her turn", "wait"), "r2": Label("thinks it’s his turn", "wait")}
+"""The status of each fan after the lease has expired, which the cache never announces."""
+
 
 def _has_expired(fan: str, world: World) -> bool:
     """Return whether a fan's lease has expired and the cache is still empty."""
@@ -100,7 +103,7 @@ class Locked(Scores):
         "The scoreboard gives one fan a turn to phone the reporter, and the other waits until the score is posted."
     )
     prelude = ("timer r1 come",)
-    opening = "Ann has opened the scoreboard, a web page. Fans take turns so that the reporter isn’t swamped."
+    opening = "The online scoreboard is blank until a fan gets the score from the reporter. Ann has asked first."
     stand_ins = WITH_LOCK
     permit = "turn"
     timers: ClassVar = {**Scores.timers, "patience": "Go to bed"}
@@ -228,7 +231,7 @@ class _QueuingBehindHimself(Scores):
 
     def status(self, name: str, world: World) -> Label:
         if name == "r1" and is_fetching(name, world):
-            return Label("lease expired", "wait")
+            return UNAWARE[name]
         return Label("second in line", "bad") if name == "r2" else super().status(name, world)
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
@@ -283,7 +286,7 @@ class Leased(Scores):
             hint="Bob can’t get the lease while Ann has it. If her time runs out, does she hang up?",
             headline="Stampede!",
             why=(
-                "A lease expired, but its holder wasn’t told, so both fans called. Now imagine a thousand fans. "
+                "You let a lease expire. Its holder wasn’t told, so both fans called. Now imagine a thousand fans. "
                 "When everybody rushes to fetch the same missing answer, that’s called a stampede."
             ),
             last_word="Only one of them had the lease. The other merely believed it.",
@@ -332,7 +335,7 @@ class Leased(Scores):
 
     def status(self, name: str, world: World) -> Label:
         if name in FANS and is_fetching(name, world) and _has_expired(FANS[name], world):
-            return Label("lease expired", "wait")
+            return UNAWARE[name]
         return super().status(name, world)
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:

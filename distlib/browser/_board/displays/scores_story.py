@@ -9,7 +9,7 @@ from distlib.browser._board.display import Entry, Happening, Label, Stake
 from distlib.browser._board.displays.scores_nodes import site
 from distlib.browser._board.displays.story import Story
 from distlib.browser._board.tableaux.pieces import Piece
-from distlib.browser._board.tableaux.scores import Doing, Fan, Gag, Scoreboard, match_day
+from distlib.browser._board.tableaux.scores import Doing, Fan, Gag, Scoreboard, living_room, match_day
 from distlib.node import World
 
 FANS = {"r1": "Ann", "r2": "Bob"}
@@ -131,8 +131,9 @@ class Scores(Story):
         return _STATES.get(node.state) or _WAITING[name]
 
     def tableau(self, world: World) -> Iterable[Piece]:
-        """Return the fans, the scoreboard and the reporter."""
-        return match_day(self.fan("r1", world), self.fan("r2", world), self.board(world), self.gag(world))
+        """Return the fans and the scoreboard, and the reporter too if a lease lets calls overlap."""
+        draw = match_day if self.permit == "lease" else living_room
+        return draw(self.fan("r1", world), self.fan("r2", world), self.board(world), self.gag(world))
 
     def fan(self, name: str, world: World) -> Fan:
         """Return a fan's part in the tableau."""

@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-from dataclasses import dataclass
+import re
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass, replace
+from functools import cache
 from typing import Literal, TypeAlias
 
 from distlib.browser._board.tableaux.pieces import (
@@ -18,7 +20,6 @@ from distlib.browser._board.tableaux.pieces import (
     Shape,
     Sign,
     box,
-    disc,
     picture,
 )
 
@@ -64,7 +65,8 @@ class Scoreboard:
 _CUP, _PIZZA, _RECEIVER = picture("hot-beverage"), picture("pizza"), picture("telephone-receiver")
 _VIOLIN, _ZZZ, _BISON, _BALL = picture("violin"), picture("zzz"), picture("bison"), picture("soccer-ball")
 _MEGAPHONE, _MICROPHONE, _TROPHY = picture("megaphone"), picture("microphone"), picture("trophy")
-_POPCORN, _YARN, _SCISSORS = picture("popcorn"), picture("yarn"), picture("scissors")
+_POPCORN, _SCISSORS = picture("popcorn"), picture("scissors")
+_WEB, _POPPER = picture("spider-web"), picture("party-popper")
 _GADGETS = {
     "padlock": picture("locked"),
     "clock": picture("stopwatch"),
@@ -75,6 +77,8 @@ _GADGETS = {
 }
 _PLACES = {"Ann": -184, "Bob": 82}
 _PAGE, _MATCH = -52, 184
+_CLOSE_UP_PLACES = {"Ann": -168, "Bob": 168}
+_ZOOM = 1.22
 _SOFAS: dict[str, Colour] = {"Ann": "gold", "Bob": "purple"}
 _COLOURS: dict[str, Colour] = {"Ann": "blue", "Bob": "purple"}
 _ACTS: dict[Doing, tuple[Pose, Mood, Picture | None, str]] = {
@@ -91,21 +95,31 @@ _ACTS: dict[Doing, tuple[Pose, Mood, Picture | None, str]] = {
     "eating": ("carry", "smug", _PIZZA, ""),
 }
 """A fan's pose, mood, prop and usual remark."""
-_BEARD = "M-19-62q19 14 38 0q0 20-12 34q-4 30-30 33q-22 2-26-12q30 8 38-20q-9-14-8-35z"
-_WHISKERS = "M-8-48q0 10 4 16M8-48q0 8-5 16M-2-24q-4 20-20 24"
+_BEARD = "M-19-62q19 14 38 0q4 68-50 70h-58q-26-2-20-24q6 12 22 8h44q28-6 24-54z"
+_WHISKERS = "M-8-48q2 18-6 30M8-48q-2 44-40 48h-44"
 _KNOT = "M0 0c30-50 60 10 20 6s-10-56 22-34s-30 50-30 12s50-20 34 8s-44-30-14-34s20 44 44 36"
 _SCARF = "M0-28q0 28 30 28h92"
 _STRIPES = "".join(box(x, 9, 10, 18, 1) for x in range(34, 120, 20))
 
 
+def living_room(ann: Fan, bob: Fan, board: Scoreboard, gag: Gag = "") -> Iterator[Piece]:
+    """Yield a close-up without the reporter, for the rounds in which calls never compete for him."""
+    if gag == "deadlock":
+        yield from _deadlock(board)
+        return
+    yield from _page(board, 0, gag)
+    if gag == "ages":
+        yield Prop(_WEB, -30, -6, 44)
+    for name, fan in (("Ann", ann), ("Bob", bob)):
+        yield from _close_up(_at_home(name, fan, gag), _CLOSE_UP_PLACES[name])
+
+
 def match_day(ann: Fan, bob: Fan, board: Scoreboard, gag: Gag = "") -> Iterator[Piece]:
-    """Yield the scene. An ending leaves out anybody who has no part in its sight gag."""
+    """Yield the fans and their lines to the reporter. An ending leaves out anybody who has no part in its sight gag."""
     fans = {"Ann": ann, "Bob": bob}
     match gag:
-        case "ages":
-            yield from _long_wait(ann, board)
-        case "deadlock":
-            yield from _deadlock(board)
+        case "party":
+            yield from living_room(ann, bob, board, gag)
         case "stampede":
             yield from _stampede()
         case "two Bobs":
@@ -113,20 +127,63 @@ def match_day(ann: Fan, bob: Fan, board: Scoreboard, gag: Gag = "") -> Iterator[
         case _:
             yield from _page(board, _PAGE, gag)
             for name, fan in fans.items():
-                yield from _phone_line(name, fan, is_cut=fan.is_cut_off or gag == "cut off")
+                yield from _phone_line(name, fan)
             yield from _reporter([ann.doing, bob.doing], gag)
             for name, fan in fans.items():
-                is_knitting = gag == "cut off" and fan.doing == "waiting"
-                yield from _knitter(name) if is_knitting else _fan(name, fan, _PLACES[name])
+                yield from _fan(name, fan, _PLACES[name])
+
+
+def _close_up(pieces: Iterable[Piece], x: float) -> Iterator[Piece]:
+    """Enlarge pieces that are drawn around the origin, and move them to `x`. Their paths must not contain arcs."""
+    return (_enlarged(piece, x) for piece in pieces)
+
+
+@cache
+def _enlarged(piece: Piece, x: float) -> Piece:
+    moved = replace(piece, x=round(x + piece.x * _ZOOM), y=round(piece.y * _ZOOM))
+    match moved:
+        case Person():
+            return replace(moved, scale=round(moved.scale * _ZOOM, 2))
+        case Prop():
+            return replace(moved, size=round(moved.size * _ZOOM))
+        case Shape():
+            path = re.sub(r"[\d.]+", lambda number: f"{float(number[0]) * _ZOOM:g}", moved.path)
+            return replace(moved, path=path, width=round(moved.width * _ZOOM))
+    return moved
+
+
+def _at_home(name: str, fan: Fan, gag: Gag) -> Iterator[Piece]:
+    """Yield one fan's part of the close-up, drawn around the origin."""
+    is_bob = name == "Bob"
+    if gag == "ages" and is_bob:
+        yield from _fan(name, Fan("refused", says="Any day now…"), 0)
+        yield Shape(_BEARD, "white")
+        yield Shape(_WHISKERS, "stone", width=2)
+    elif gag == "cut off" and fan.doing == "waiting":
+        yield from _knitter(name)
+    elif gag == "party" and fan.doing == "asleep":
+        yield from _bed(name, 0, is_woken=True)
+    elif gag == "party" and fan.doing == "cheering":
+        yield from _sofa(name, 0)
+        yield Person(name, 0, -20, "cheer", "happy", _TROPHY if is_bob else _POPPER, is_flipped=is_bob, motion="bounce")
+    else:
+        if fan.doing == "ringing the board":
+            yield Shape("M40-20q50 30 64-20", _COLOURS[name], width=4, is_flipped=is_bob, key=f"{name}’s line")
+        elif fan.doing in ("dialling", "talking"):
+            is_cut = fan.is_cut_off or gag == "cut off"
+            if is_cut:
+                yield from _cut_line(name, 0, is_flipped=is_bob)
+            fan = replace(fan, says=fan.says or ("Hello? Hello?" if is_cut else "Who’s winning?"))
+        yield from _fan(name, fan, 0)
 
 
 def _page(board: Scoreboard, x: float, gag: Gag = "") -> Iterator[Piece]:
-    """Yield the scoreboard as a browser window."""
+    """Yield the scoreboard on a monitor."""
     frame: Colour = "red" if gag in ("nonsense", "stale") else "green" if board.score else "slate"
+    yield Shape(box(0, -6, 18, 44) + box(0, 0, 70, 10), "slate", x)
     yield Shape(box(0, -46, 144, 124, 9), frame, x)
     yield Shape(box(0, -51, 134, 91, 5), "black", x)
-    yield Sign("www.score", x + 14, -145, size=13)
-    yield Shape("".join(disc(dot, -156, 3) for dot in (-61, -52, -43)), "white", x)
+    yield Sign("Scoreboard", x, -145, size=14)
     if gag == "nonsense":
         yield Sign("PLEASE", x, -97, "lamps", 25, motion="shake")
         yield Sign("HOLD", x, -60, "lamps", 25, motion="shake")
@@ -140,8 +197,6 @@ def _page(board: Scoreboard, x: float, gag: Gag = "") -> Iterator[Piece]:
     if board.notice:
         look: Look = "bad" if gag == "deadlock" or board.gadget == "alarm" else "wait"
         yield Sign(board.notice, x, -58, look, 17, key="notice")
-    if gag == "party":
-        yield Prop(_TROPHY, x, 10, 52, motion="bounce")
 
 
 def _reporter(doings: list[Doing], gag: Gag) -> Iterator[Piece]:
@@ -156,7 +211,7 @@ def _reporter(doings: list[Doing], gag: Gag) -> Iterator[Piece]:
     elif gag == "nonsense" or "on hold" in doings:
         pose, mood, held = "carry", "smug", _VIOLIN
     elif "talking" not in doings:
-        pose, mood, held = ("cheer", "happy", _MICROPHONE) if gag == "party" else ("phone", "calm", _MICROPHONE)
+        mood, held = "calm", _MICROPHONE
     yield Shape(box(0, -62, 96, 108, 16), "white", _MATCH)
     yield Shape(box(0, -66, 88, 100, 12), "water", _MATCH)
     yield Shape("M-44-104h88v26q0 12-12 12h-64q-12 0-12-12z", "green", _MATCH)
@@ -166,19 +221,20 @@ def _reporter(doings: list[Doing], gag: Gag) -> Iterator[Piece]:
     if says:
         yield Sign(says, _MATCH, -44, "bad", 19, key="caption", motion="shake")
     else:
-        yield Sign("At the match", _MATCH, -50, size=13, key="caption")
+        yield Sign("Reporter", _MATCH, -50, size=14, key="caption")
 
 
-def _phone_line(name: str, fan: Fan, *, is_cut: bool) -> Iterator[Piece]:
+def _cut_line(name: str, x: float, *, is_flipped: bool = False) -> Iterator[Piece]:
+    yield Shape("M0-20h44q12 16 24 4", _COLOURS[name], x, width=4, is_flipped=is_flipped, key=f"{name}’s cut line")
+    yield Prop(_SCISSORS, x + (-82 if is_flipped else 82), 4, 36, motion="shake")
+
+
+def _phone_line(name: str, fan: Fan) -> Iterator[Piece]:
     """Yield a fan's telephone line, which is dashed until the reporter picks up."""
     x, key, colour = _PLACES[name], f"{name}’s line", _COLOURS[name]
-    if fan.doing == "ringing the board":
-        yield Shape(f"M{x} -20Q{_PAGE} 0 {_PAGE} -45", colour, width=4, key=key)
+    if fan.is_cut_off:
+        yield from _cut_line(name, x)
     elif fan.doing in ("dialling", "talking", "on hold"):
-        if is_cut:
-            yield Shape(f"M{x} -20h44q16 12 26-2", colour, width=4, key=key)
-            yield Prop(_SCISSORS, x + 86, -4, 36, motion="shake")
-            return
         line = f"M{x} -20h40q20 30 50 30H160q34 0 34-72" if name == "Ann" else f"M{x} -20h60q32 0 32-42"
         yield Shape(line, colour, width=4, is_dashed=fan.doing == "dialling", key=key)
 
@@ -193,7 +249,7 @@ def _sofa(name: str, x: float) -> Iterator[Piece]:
 
 def _fan(name: str, fan: Fan, x: float) -> Iterator[Piece]:
     if fan.doing == "asleep":
-        yield from _bed(name, x + 4)
+        yield from _bed(name, x)
         return
     pose, mood, held, says = _ACTS[fan.doing]
     is_jumping = fan.doing in ("cheering", "fooled")
@@ -202,52 +258,48 @@ def _fan(name: str, fan: Fan, x: float) -> Iterator[Piece]:
     yield Person(name, x, y, pose, mood, held, is_flipped=name == "Bob", motion="bounce" if is_jumping else "")
     if says := fan.says or says:
         yield Sign(says, x, y - 116, "speech", key=f"{name} says")
-    elif fan.ticket == "valid":
-        yield Sign(f"Lease {fan.number}" if fan.number else "My turn!", x, y - 120, "wait", key=f"{name}’s ticket")
-    elif fan.ticket:
-        yield Sign("Old lease" if fan.number else "Expired", x, y - 120, "bad", key=f"{name}’s ticket")
+    elif fan.number:
+        look: Look = "wait" if fan.ticket == "valid" else "bad"
+        yield Sign(f"Lease {fan.number}", x, y - 120, look, key=f"{name}’s ticket")
+    elif fan.ticket and not is_jumping:  # a fan isn't told when a lease expires
+        yield Sign("My turn!", x, y - 116, "speech", key=f"{name} says")
 
 
-def _bed(name: str, x: float) -> Iterator[Piece]:
+def _bed(name: str, x: float, *, is_woken: bool = False) -> Iterator[Piece]:
     yield Shape("M-50 0v-62M48 0v-36M-50-14H48", "wood", x, width=8)
     yield Shape(box(-26, -18, 44, 14, 7), "white", x)
+    if is_woken:
+        yield Person(name, x - 14, -12, "sit", "suspicious", scale=0.9, motion="shake")
+        yield Shape("M-42-10v-26q24-10 50-4q38-8 40 10v20z", "pink", x)
+        yield Sign("Do you mind?", x - 4, -116, "speech")
+        return
     yield Person(name, x + 46, -44, "stand", "smug", scale=0.85, turn=-90)
     yield Shape("M0-16v-40q10-10 24-4q22-2 24 14v30z", "pink", x)
     yield Prop(_ZZZ, x - 10, -78, 40, motion="sway")
 
 
-def _long_wait(ann: Fan, board: Scoreboard) -> Iterator[Piece]:
-    """Yield Bob, who has grown a beard while waiting for the turn to end."""
-    yield from _fan("Ann", ann, -166)
-    yield from _page(board, 0)
-    yield from _fan("Bob", Fan("refused", says="Any day now…"), 160)
-    yield Shape(_BEARD, "white", 160)
-    yield Shape(_WHISKERS, "stone", 160, width=2)
-
-
 def _knitter(name: str) -> Iterator[Piece]:
     """Yield a fan who has had time to knit a very long football scarf."""
-    x = _PLACES[name]
-    yield from _sofa(name, x)
-    yield Person(name, x, 0, "sit", "suspicious", is_flipped=name == "Bob")
-    yield Shape(_SCARF, "red", x, width=18)
-    yield Shape(_STRIPES, "white", x)
-    yield Shape("M124-6h16M124 0h18M124 6h16", "red", x, width=3)
-    yield Shape("M-22-44l38 16M22-44l-38 16", "stone", x, width=3.5, motion="shake")
-    yield Prop(_YARN, x - 34, 10, 30)
-    yield Sign("Knit, knit…", x - 4, -116, "speech", 15)
+    is_flipped = name == "Bob"
+    yield from _sofa(name, 0)
+    yield Person(name, 0, 0, "sit", "suspicious", is_flipped=is_flipped)
+    yield Shape(_SCARF, "red", width=18, is_flipped=is_flipped)
+    yield Shape(_STRIPES, "white", is_flipped=is_flipped)
+    yield Shape("M124-6h16M124 0h18M124 6h16", "red", width=3, is_flipped=is_flipped)
+    yield Shape("M-22-44l38 16M22-44l-38 16", "stone", width=3.5, motion="shake")
+    yield Sign("Knit, knit…", 0, -116, "speech")
 
 
 def _deadlock(board: Scoreboard) -> Iterator[Piece]:
     """Yield the holder and the scoreboard, whose lines are in a knot, and a spectator."""
     side = -1 if board.holder == "Ann" else 1
     spectator = "Bob" if board.holder == "Ann" else "Ann"
-    yield Shape("M-140-30q10 10 22-10M-42-46q50 50 62-2", "red", width=5, is_flipped=side > 0)
+    yield Shape("M-140-30q10 10 22-10M-42-46q24 36 40-2", "red", width=5, is_flipped=side > 0)
     yield Shape(_KNOT, "red", 118 * side, -40, width=5, is_flipped=side > 0, motion="shake")
-    yield from _page(board, -32 * side, "deadlock")
-    yield from _fan(board.holder, Fan("ringing the board", says="You first!"), 180 * side)
-    yield from _sofa(spectator, -178 * side)
-    yield Person(spectator, -178 * side, 0, "carry", "happy", _POPCORN, is_flipped=side < 0)
+    yield from _page(board, -26 * side, "deadlock")
+    yield from _close_up(_fan(board.holder, Fan("ringing the board", says="You first!"), 0), 174 * side)
+    watching = Person(spectator, 0, 0, "carry", "happy", _POPCORN, is_flipped=side < 0)
+    yield from _close_up((*_sofa(spectator, 0), watching), -174 * side)
 
 
 def _stampede() -> Iterator[Piece]:
