@@ -122,7 +122,7 @@ class _Vanishing(_Tutorial):
         victim = self.name(victims[0])
         match step.kind, step.subject:
             case Kind.START, _:
-                return f"It has forgotten its “Commit”, so your trap is set. Deliver “I’m back” to {victim}."
+                return "It has forgotten its “Commit”, so your trap is set. Deliver “I’m back” to a bank in doubt."
             case Kind.DELIVER, tpc.Recover() if not state_of("coordinator", step.after):
                 return "It takes the bait and asks what was decided. Deliver its question."
             case Kind.DELIVER, tpc.Ask() if is_decision(step):

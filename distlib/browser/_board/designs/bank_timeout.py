@@ -138,9 +138,9 @@ _STARVED: dict[str, Any] = {
     "script": (
         *_CAT_VOTES,
         Move("timer p2", "Dan has promised nothing, but he asks for permission anyway."),
-        Move(_DANS_REQUEST_IS_LOST, "The engineer loses his request."),
+        Move(_DANS_REQUEST_IS_LOST, "Dan will have to retry."),
         Move("timer p2", "A day later, Dan asks again."),
-        Move(_DANS_REQUEST_IS_LOST, "The engineer loses that one too. The horse is getting nervous."),
+        Move(_DANS_REQUEST_IS_LOST, "That’s twice now. The horse is getting nervous."),
     ),
     "why": (
         "Dan’s requests for lunch were lost, so he waited for days. He could safely have left, because head office "
@@ -155,7 +155,7 @@ _BLOCKING: dict[str, Any] = {
         Move(_DANS_YES),
         _CAT_ASKS,
         Move(_CATS_YES, "The engineer tries your trick with the late yes, and head office says “Start”."),
-        Move("lose coordinator>p1 Decision", "The engineer loses Cat’s “Start”. She doesn’t guess: she waits."),
+        Move("lose coordinator>p1 Decision", "Cat doesn’t guess: she waits."),
         Move(_CATS_REQUEST, "It’s too late to call the job off, so head office repeats “Start”."),
         Move("deliver coordinator>p1 Decision", "Cat is still at her desk, and puts the gold out."),
         Move("deliver coordinator>p2 Decision", "Dan rides off with it, and Cat has earned her lunch."),

@@ -80,7 +80,7 @@ _ONE_TICK = "Both have called “Ready!” The ringmaster has heard Lola, and Hu
 _HUGO_MISSES_GO = (
     *_BOTH_ARE_READY,
     Move(_HUGOS_YES, "Two ticks, so the ringmaster shouts “Go!”"),
-    Move("lose coordinator>p2 Decision", "The engineer loses Hugo’s “Go!”"),
+    Move("lose coordinator>p2 Decision", "Hugo is still waiting for his cue."),
     Move("deliver coordinator>p1 Decision", "Lola swings out and hangs on. After all, Hugo has promised."),
 )
 
@@ -90,7 +90,7 @@ _STORIES: dict[str, dict[str, Any]] = {
         "script": (
             Move(_LOLA_VOTES),
             Move(_LOLAS_YES, "The ringmaster ticks Lola’s name, and waits for Hugo."),
-            Move("lose coordinator>p2 Prepare", "The engineer loses the ringmaster’s question to Hugo."),
+            Move("lose coordinator>p2 Prepare", "Hugo doesn’t know that he was asked."),
             Move(f"timer p2 {_QUIT}", "“Nobody ignores an artist!” Hugo hasn’t promised anything, and quits."),
             Move(_TIMEOUT, "Hugo hasn’t objected, so the ringmaster shouts “Go!”"),
         ),
@@ -115,7 +115,7 @@ _STORIES: dict[str, dict[str, Any]] = {
             *_BOTH_ARE_READY,
             Move(_TIMEOUT, "The engineer delays Hugo’s call until the ringmaster shouts “It’s off”."),
             Move("deliver coordinator>p1 Decision", "Lola goes home, as ordered."),
-            Move("lose coordinator>p2 Decision", "The engineer loses Hugo’s “It’s off”."),
+            Move("lose coordinator>p2 Decision", "Hugo still thinks that the act may go ahead."),
             Move(f"timer p2 {_GUESS}", "Hugo has heard nothing, so he keeps his promise and swings."),
         ),
         "why": "The order that Hugo missed may have been “It’s off”. Then Lola has gone home, and he swings out alone.",

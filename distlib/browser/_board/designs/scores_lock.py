@@ -214,7 +214,7 @@ _ENDINGS: dict[str, dict[str, Any]] = {
         "script": (
             Move(_CHECK, "The scoreboard checks on Ann."),
             Move(_PING, "Her line is busy: she is ringing the reporter."),
-            Move(_LOSE, "The engineer loses her call."),
+            Move(_LOSE, "Ann hears only silence."),
         ),
         "why": "Ann’s only call was lost, so the reporter had no answer to repeat. Her turn never ends.",
         "last_word": "Your reporter can’t answer a phone that never rings.",
@@ -237,7 +237,7 @@ _ENDINGS: dict[str, dict[str, Any]] = {
             *map(Move, ("timer r1 patience", _LOSE, _CHECK, _PING)),
             Move("deliver r1>cache _NobodyHome", "The turn passes to Bob."),
             Move("deliver cache>r2 Miss", "Bob dials the reporter."),
-            Move("lose r2>database", "Your second trick: the engineer loses the call."),
+            Move("lose r2>database", "That was your second trick."),
             Move("timer r2 redial", "Bob redials."),
             Move("deliver r2>database", "The reporter picks up."),
             Move("deliver database>r2", "Bob rings the scoreboard."),

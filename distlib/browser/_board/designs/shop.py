@@ -156,7 +156,7 @@ _SWAP, _PAY, _RETRY = (f"timer shop {timer}" for timer in ("swap", "pay", "retry
 _SHIP, _PACK, _ANSWER = "deliver shop>warehouse Ship", "deliver shop>warehouse Pack", "deliver warehouse>shop"
 _ANSWER_IS_LOST = (
     Move(_SHIP, "Out goes the bike, and the warehouse answers “Shipped”."),
-    Move("lose warehouse>shop", "The engineer loses that answer."),
+    Move("lose warehouse>shop", "The shop is none the wiser."),
     Move(_RETRY, "The reminder is still there, so the shop retries."),
 )
 

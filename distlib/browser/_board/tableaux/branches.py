@@ -35,7 +35,7 @@ class Payment(NamedTuple):
     amount: int
 
 
-_DOG, _HORSE, _FISH = picture("dog"), picture("horse"), picture("tropical-fish")
+_DOG, _HORSE, _FISH = picture("dog"), picture("horse"), picture("fish")
 _BONE, _HEART, _BUBBLES, _FLAG = picture("bone"), picture("red-heart"), picture("bubbles"), picture("chequered-flag")
 _PLACES = {"Bob": -182, "Ann": 0, "Cat": 182}
 _PLACES_WITH_PET = {**_PLACES, "Ann": -76}

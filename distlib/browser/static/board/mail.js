@@ -211,8 +211,10 @@
       const clearing = (slots) => area.height - reach(slots, 1) - reach(slots, -1);
       const kept = attempt(true);
       if (kept && (!this.hasTableau || clearing(kept) >= Tableau.BAND_PIXELS)) return kept;
-      const closed = attempt(false); // the envelopes close up, if that gives the tableau more room
-      const best = kept && (!closed || clearing(closed) < clearing(kept) + 2 * GAP) ? kept : closed;
+      // The envelopes close up, if that gives the tableau more room.
+      const packed = this.hasTableau && mayBorrow ? this.layOut(area, lanes, taken, { keeps: false, lead: least, isPacked: true }) : undefined;
+      const roomier = (one, other) => (one && (!other || clearing(other) < clearing(one) + 2 * GAP) ? one : other);
+      const best = [kept, attempt(false), packed].reduce(roomier);
       const isPiledUp = best && this.hasTableau && clearing(best) < Tableau.BAND_PIXELS && lanes.some(({ queue }) => queue.length > 1);
       return canBorrow && (!best || isPiledUp) ? this.plan(obstacle, true) : best;
     }

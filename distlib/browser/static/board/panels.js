@@ -242,7 +242,8 @@
     }
     if (!advice || !isGuided) return null;
     if (advice.verdict === "unknown") return el(".remark", {}, say("unknown", { count: advice.states.toLocaleString("en") }));
-    return el(".remark", {}, say(advice.distance === 1 ? "oneMove" : "moves", { count: advice.distance }));
+    const [one, many] = run.now.scene.flaw ? ["oneMove", "moves"] : ["oneMoveToFlaw", "movesToFlaw"]; // the harm may take more moves
+    return el(".remark", {}, say(advice.distance === 1 ? one : many, { count: advice.distance }));
   };
 
   /* Explain the buttons whose purpose isn't obvious. */

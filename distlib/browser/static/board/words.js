@@ -158,6 +158,8 @@ dsBoard.WORDS = {
   pressAgainAndPay: "For more help, *Show me* points out each move, but that win earns no star.",
   oneMove: "You can win in *one move*. Follow the gold ring.",
   moves: "You can win in *{count} moves*. Follow the gold ring.",
+  oneMoveToFlaw: "You can expose the flaw in *one move*. Follow the gold ring.",
+  movesToFlaw: "You can expose the flaw in *{count} moves*. Follow the gold ring.",
   hintIs: "Hint: {move}",
   looking: "Still looking: {count} states checked so far.",
   unknown: "The search gave up after {count} states, so the protocol may or may not be breakable.",
