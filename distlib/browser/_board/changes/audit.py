@@ -373,7 +373,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             boast="Measure twice, arrest once. Your little trick won’t survive a second look.",
             last_word="I asked if it was still there. I should have asked if it had ever left.",
             star=0,
-            rule="If both guards say they have a crown, the Tower guard must check that he still has one.",
+            rule="If both guards say they have a crown, the Tower guard checks that he still has his.",
             so_far=(
                 "The Tower guard has counted his crown, and the Palace guard is next. "
                 "The guards can throw the crown to each other."

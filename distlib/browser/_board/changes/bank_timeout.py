@@ -169,7 +169,7 @@ class _ThreePhases(GoldRun):
 class _Withdrawal(Request):
     """Shows whether head office has crossed out Cat's yes."""
 
-    goal = "Make head office excuse Cat, yet say “Start”."
+    goal = "Get “Start” sent after Cat is excused."
     gags: ClassVar = {_GHOST: "ghost"}
 
     def yes(self, name: str, world: World) -> Yes:

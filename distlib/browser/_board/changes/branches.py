@@ -191,7 +191,7 @@ class _Ring(Marked):
         if name == "b" or self.is_settled(world) or (name == "a" and is_final(world)):
             return super().status(name, world)
         if node.awaiting_marker:
-            return Label("adds any money", "good")
+            return Label("still adding", "good")
         is_owed = any(route[:2] == ("b", name) for route in world.in_flight)
         return Label("“$20? Already counted.”" if is_owed else "has stopped adding", "wait")
 
@@ -249,7 +249,7 @@ class _Laundered(Marked):
         node: Any = step.before.nodes[step.name]
         match step.subject:
             case snapshot.Marker() if step.name == "a":
-                return "Now Ann knows that Cat has counted, so she stops adding Cat’s money."
+                return "Ann now knows Cat has counted, so she stops adding money from Cat."
             case snapshot.Marker():
                 return "Cat counts her own $100, and mails Ann a marker to say so."
             case snapshot.Money() if step.name == "c":
@@ -291,7 +291,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             ),
             why=(
                 "You made Cat pass on Bob’s $20 before she counted, so she hadn’t mailed her marker yet. With no "
-                "marker to warn her, Ann added money that Bob had already counted. Counts that don’t fit together "
+                "marker to warn her, Ann added money that Bob had already counted. Counts that conflict like this "
                 "are an “inconsistent snapshot”."
             ),
             hint="Cat knows that the $20 has been counted. How would Ann know?",

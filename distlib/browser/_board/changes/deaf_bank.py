@@ -293,7 +293,7 @@ _DEAF_BANK = (
         needs_resend=True,
         why=(
             "You sent the order again after the manager shredded it, so it looked new, and a second “Go ahead” made "
-            "him pay again. Spotting repeated messages is called deduplication, and it only works if you keep records."
+            "him pay again. Ignoring repeated messages is called deduplication, and it only works if you keep records."
         ),
         boast="I’ve bought a shredder! He can’t pay an order twice if it’s confetti.",
         last_word="We have no record of charging her twice. Or once.",
@@ -308,7 +308,7 @@ _DEAF_BANK = (
     Change(
         title="One order at a time",
         star=1,
-        rule="The manager’s desk fits one order. Whichever it is, he pays it on “Go ahead” or bins it on “Cancel”.",
+        rule="The manager’s desk holds one order. He pays whatever is there on “Go ahead”, or bins it on “Cancel”.",
         so_far="Alice sent a $1,000 order, then “Cancel”, then a $10 order for one pizza. Nothing has arrived yet.",
         hint="Alice says “Go ahead” only after “$10 ready”. Could a different order be on the desk by then?",
         why=(

@@ -119,7 +119,7 @@ class _Hotfix(Tickets):
 class _Reserving(_Hotfix):
     """Shows whose name the counter will accept next."""
 
-    goal = "Now get Dolly on the list, then erased."
+    goal = "Now get Dolly listed, then erased."
     first_riders = ("Dolly",)
 
     def status(self, name: str, world: World) -> Label:
@@ -225,7 +225,7 @@ class _Renewing(_Hotfix):
             case office.Write(token=token, count=count) if step.source == "ann" and 0 < counter.written < token:
                 if count == counter.count:
                     return "Ann read an empty list both times, so she writes “Rex” again. No harm done."
-                return f"Key {token} is new, so the list takes this for a new rider."
+                return f"Key {token} is new, so the list treats Rex as a new rider."
         return super().explain(step)
 
     def stake(self, world: World) -> Stake:
@@ -268,7 +268,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             hint="Ann’s write can wait. Will she ever be the last reader again?",
             why=(
                 "Ann’s old write arrived after her new read, so it got in and erased Dolly. The list checked "
-                "only who sent it. It takes a fencing token, the key’s number, to tell her two turns apart."
+                "only who sent it. A fencing token (the key’s number) would tell the two turns apart."
             ),
             display=_Reserving(),
             arguments=_both_are_writing(),
@@ -282,7 +282,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             so_far="The list checks keys again. Ann’s write, which adds Rex, is in flight.",
             hint="Only “Done!” tells Ann that Rex is listed. What will she read if she starts over without it?",
             why=(
-                "You kept “Done!” from Ann, so she started over, took the listed Rex for another dog, and added hers. "
+                "You kept “Done!” from Ann, so she started over, mistook Rex for another dog, and added him again. "
                 "Her retry had a new key, so the list accepted it. A lock doesn’t make a retry idempotent (safe to "
                 "repeat)."
             ),

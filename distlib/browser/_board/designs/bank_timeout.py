@@ -214,7 +214,7 @@ BLUEPRINTS = {
             ),
             Decision(
                 "request",
-                "How does head office let Cat leave?",
+                "How should head office excuse Cat?",
                 (
                     Option("abort", "Call the whole job off", "It sends Cat and Dan “It’s off”.", "ban"),
                     Option("release", "Cross out that teller’s yes", "Cat leaves, but the job stays open.", "undo"),

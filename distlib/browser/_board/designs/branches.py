@@ -163,7 +163,7 @@ _STOP = Decision(
     "stop",
     "Whose money should Ann still add?",
     (
-        Option("first", "Add no more money", "One marker is enough to end her count.", "bolt"),
+        Option("first", "Stop adding money", "One marker is enough to end her count.", "bolt"),
         Option("last", "Add both friends’ money", "She stops once she has both markers.", "parcel"),
         Option("each", "Add only Cat’s money", "A marker speaks only for its sender.", "lens"),
     ),

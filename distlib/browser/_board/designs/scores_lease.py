@@ -223,7 +223,7 @@ _ENDINGS: dict[str, dict[str, Any]] = {
         ),
         "why": (
             "Only the fan with the lower lease number hears “Please hold”, and the scoreboard accepts only the current "
-            "number, so neither nonsense nor a stale score sticks. A number used like this is called a fencing token."
+            "number, so it refuses both nonsense and stale scores. A number used like this is called a fencing token."
         ),
         "last_word": "Checking ticket numbers. In football! Who’d have thought?",
     },
@@ -244,7 +244,7 @@ BLUEPRINTS = {
         decisions=(
             Decision(
                 "drops",
-                "Who has to wait on hold?",
+                "Who gets put on hold?",
                 (
                     Option("first", "The fan already on the line waits", "An incoming call takes over.", "phone"),
                     Option("second", "The incoming call waits", "Nobody gets interrupted.", "pause"),

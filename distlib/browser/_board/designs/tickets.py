@@ -180,7 +180,7 @@ def _story(fence: str, repeat: str) -> dict[str, Any]:
                 Move("deliver lock>ann Granted", "She doesn’t know that Rex is listed, so she starts over."),
                 Move("deliver ann>disk Read", "It answers “Rex, Dolly”."),
                 Move("deliver disk>ann Count", "Lots of dogs are called Rex, so Ann adds hers."),
-                Move("deliver ann>disk Write(token 3", "Key 3 hasn’t written the list before, so the write gets in."),
+                Move("deliver ann>disk Write(token 3", "This is the first write with key 3, so the list accepts it."),
             ),
             "why": (
                 "If Ann never hears “Done!”, she tries again with a new key. The list hasn’t seen that key, "
@@ -199,7 +199,7 @@ def _story(fence: str, repeat: str) -> dict[str, Any]:
             Move("deliver lock>ann Granted", "She starts over by reading the list."),
             Move("deliver ann>disk Read", "It answers “Dolly”."),
             Move("deliver disk>ann Count", "Ann adds Rex after Dolly."),
-            Move("deliver ann>disk Write(token 3", "The list hasn’t accepted Rex’s ticket yet, so he gets on."),
+            Move("deliver ann>disk Write(token 3", "Rex’s ticket is still unused, so the list accepts him."),
         ),
         "why": (
             "The list notes Bob’s fencing token as soon as he reads, so no older key can slip a write in. "

@@ -92,7 +92,7 @@ class Circus(Story):
         if state := state_of(name, world):
             return [_CARDS[state][1]]
         picture = _BACKSTAGE[name]
-        return [picture._replace(text="Quits if hurried now") if self.can_hurry else picture]
+        return [picture._replace(text="Will quit if hurried") if self.can_hurry else picture]
 
     def doing(self, name: str, world: World) -> Doing:
         """Return an acrobat's part in the tableau."""

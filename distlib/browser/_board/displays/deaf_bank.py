@@ -252,7 +252,7 @@ class _DeafManager(PizzaOrder):
             headline="100,000 pennies for nothing",
             why=(
                 "You let “Cancel” overtake the order. The manager had nothing to cancel yet, so he ignored it. Then "
-                "the order came, and he started counting. Overtaking like this is called message reordering."
+                "the order came, and he started counting. This is known as message reordering."
             ),
             last_word="He needed the exercise. You should see the muscles on his thumbs.",
             rule="When the manager gets an order, he counts out the money. “Cancel” stops any order on his desk.",

@@ -263,7 +263,7 @@ class _VoteThenSave(Horse):
         "Once both have said yes, the mayor shouts “Go!” to start the parade. "
         "Sparky tells the mayor “Yes” first, and only then saves that promise to disk."
     )
-    goal = "Make Sparky pull out, but start the parade."
+    goal = "Make Sparky quit a parade that goes ahead."
     on_loss = "A lost message only makes a robot late. Sparky has to pull out for good."
     normal = "Both robots say yes, the mayor shouts “Go!”, and the village gets a whole horse."
     boast = "Two robots, one horse costume. Even a crash won’t stop this parade."
@@ -271,7 +271,7 @@ class _VoteThenSave(Horse):
     without_plug = (MAYOR, RUSTY)
     without_timers = (SPARKY,)
     prelude = (REQUEST, "deliver coordinator>p1 Prepare", "deliver p1>coordinator Vote")
-    opening = "Rusty has said yes. If Rusty asks “Still on?” and Sparky remembers no promise, Sparky pulls out."
+    opening = "Rusty has said yes. Sparky pulls out if it can’t recall a promise when Rusty asks “Still on?”"
     experiments = (
         Experiment(
             "Absentee ballot",

@@ -212,11 +212,11 @@ class _LateWrite(Tickets):
 
     title = "A lock with fencing tokens"
     story = (
-        "At closing time, only riders on the list get off the Ferris wheel. "
+        "At closing time, only listed riders are let off the Ferris wheel. "
         "Ann must add Rex, and Bob must add Dolly the pony. They take turns, using numbered keys that expire. "
         "Once the list accepts a write with key 2, it refuses key 1."
     )
-    goal = "Get Rex the dog on the list, then erased."
+    goal = "Get Rex the dog listed, then erased."
     normal = "The booth lends Ann a key, and then Bob. Each reads the list, adds a name and writes it back."
     normal_moves = (
         *_routine("ann"),
@@ -230,7 +230,7 @@ class _LateWrite(Tickets):
         Experiment(
             "Yesterday’s key",
             "Get the list to refuse a write.",
-            "That’s fencing: once a newer key has written the list, older keys can’t.",
+            "That’s fencing: after a write with a newer key, older keys are refused.",
             is_fenced_out,
         ),
         Experiment(
@@ -371,10 +371,10 @@ def _explain_counter(step: Happening) -> str:
         if counter.count:
             return f"It sends a copy, so {clerk}’s write will keep every name that’s already there."
         if request.token > 1:
-            return f"It answers “empty”. {clerk} is only reading, so it takes no note of the key."
+            return f"It answers “empty”. {clerk} is only reading, so it doesn’t record the key."
         return "It answers “empty”, because no rider has been listed yet."
     if is_fenced_out(step):
-        return f"Boing! Key {request.token} is too old to write the list. Nobody is erased, and {clerk} must retry."
+        return f"Boing! Key {request.token} is stale, so the write fails. Nobody is erased, and {clerk} must retry."
     if request.token == counter.written:
         return "It has seen this write before, so it only repeats its answer."
     if request.count <= counter.count:
@@ -382,7 +382,7 @@ def _explain_counter(step: Happening) -> str:
         return f"Key {request.token} is the newest, so the list obeys: {new} replaces {old}."
     if has_expired(str(step.source), step.before):
         return f"{clerk}’s key has expired, but no write has used a newer one, so this write gets in."
-    return f"{RIDERS[str(step.source)]} is listed. No older key can write the list now."
+    return f"{RIDERS[str(step.source)]} is listed. The list now refuses older keys."
 
 
 DISPLAYS: dict[str, Display] = {"a lock with fencing tokens": _LateWrite()}
