@@ -14,7 +14,7 @@ COVERED_FACES = """(board) => {
   const boxes = (selector) => [...board.querySelectorAll(selector)].map((part) => part.getBoundingClientRect());
   const covers = boxes(".db-envelope, .db-card, .db-verdict, .db-reaction");
   const isInside = ({ x, y }, box) => box.left < x && x < box.right && box.top < y && y < box.bottom;
-  return boxes(".db-puppet .db-eyes").filter((eyes) => covers.some((cover) => isInside(eyes, cover))).length;
+  return boxes(".db-stage .db-puppet .db-eyes").filter((eyes) => covers.some((cover) => isInside(eyes, cover))).length;
 }"""
 
 
@@ -27,9 +27,17 @@ def open_on_a_phone(page, name="one yes"):
     return board
 
 
+def finish_with_a_design_that_holds(board):
+    board.locator(".db-designer").wait_for()
+    designs = "Object.values(book.levels).flatMap(({designs}) => designs ?? [])"
+    ship(board, board.page.evaluate(f"{designs}.find(({{verdict}}) => verdict === 'holds').keys"))
+    board.get_by_role("button", name="Skip to the verdict").click()
+    board.get_by_role("button", name="Finish", exact=True).click()
+
+
 def test_lola_climbs_the_ladder_and_comes_down_again_on_undo(page):
     board = open_on_a_phone(page)
-    lola = board.locator(".db-piece[data-key=Lola]")
+    lola = board.locator(".db-stage .db-piece[data-key=Lola]")
     on_the_ground = lola.get_attribute("style")
     press(board, LOLA_IS_ASKED)
     expect(lola).to_have_css("--db-y", "-71")
@@ -41,7 +49,7 @@ def test_the_camera_keeps_the_acrobats_clear_of_a_pile_of_envelopes_and_of_the_v
     board = open_on_a_phone(page)
     press(board, LOLA_IS_ASKED, "deliver p1>coordinator Vote", "timer p1")
     expect(board.locator(".db-envelope")).to_have_count(4)
-    expect(board.locator(".db-puppet")).to_have_count(2)
+    expect(board.locator(".db-stage .db-puppet")).to_have_count(2)
     assert board.evaluate(COVERED_FACES) == 0
     win_by_keyboard(board)
     expect(board.locator(".db-sign", has_text="SPLAT!")).to_be_visible()
@@ -55,7 +63,7 @@ def test_the_ground_stays_still_when_the_last_envelope_leaves_its_lane(page, vie
     board = board_of(page, "one yes")
     if viewport == PHONE:
         board.locator("[data-do=enter]").click()
-    ground = "place => parseFloat(place.querySelector('.db-staged').style.getPropertyValue('--db-floor'))"
+    ground = "place => parseFloat(place.querySelector('.db-stage .db-staged').style.getPropertyValue('--db-floor'))"
     press(board, "lose coordinator>p1")
     expect(board.locator(".db-envelope")).to_have_count(1)
     before = board.evaluate(ground)
@@ -64,15 +72,64 @@ def test_the_ground_stays_still_when_the_last_envelope_leaves_its_lane(page, vie
     assert board.evaluate(ground) == before
 
 
-def test_the_characters_step_aside_rather_than_peep_out_between_a_list_and_an_envelope(page):
-    page.set_viewport_size(PHONE)
+def start_the_covers_list(page, viewport):
+    page.set_viewport_size(viewport)
     page.goto("/book/index.html")
     board = page.locator(".board-place")
     board.locator("[data-do=leave]").click()
-    press(board, "deliver coordinator>p1", "deliver coordinator>p2", "deliver p1", "deliver p2", "next")
-    expect(board.locator(".db-tableau")).to_have_css("opacity", "0")
-    press(board, "plug")
+    press(board, "deliver coordinator>p1", "deliver coordinator>p2", "deliver p1")
+    expect(board.locator(".db-tableau")).to_contain_text("Counting")
+    press(board, "deliver p2", "next")
+    expect(board.locator(".db-envelope")).to_have_count(1)
+    return board
+
+
+def test_a_to_do_list_leaves_the_characters_in_sight_on_a_phone(page):
+    board = start_the_covers_list(page, PHONE)
+    expect(board.locator(".db-todo")).to_have_attribute("data-place", "above")
     expect(board.locator(".db-tableau")).to_have_css("opacity", "1")
+    assert board.evaluate(COVERED_FACES) == 0
+
+
+def test_a_coordinator_that_has_decided_stops_saying_that_it_is_counting(page):
+    expect(start_the_covers_list(page, PHONE).locator(".db-tableau")).not_to_contain_text("Counting")
+
+
+def test_the_characters_step_aside_rather_than_peep_out_between_envelopes_on_a_short_screen(page):
+    board = start_the_covers_list(page, {"width": 390, "height": 664})
+    expect(board.locator(".db-tableau")).to_have_css("opacity", "1")
+    press(board, "plug", "start coordinator", "deliver coordinator>p2")
+    expect(board.locator(".db-tableau")).to_have_css("opacity", "0")
+
+
+def test_envelopes_from_two_senders_spread_out_rather_than_squeeze_the_picture(page):
+    board = open_on_a_phone(page, "a short log")
+    press(board, "timer coordinator", "crash coordinator")
+    expect(board.locator("[data-do^=start]")).to_be_visible()
+    first, second = (vote.bounding_box()["y"] for vote in board.locator(".db-envelope.db-rising").all())
+    assert first == second
+
+
+def test_a_poster_shows_the_opening_scene(page):
+    page.set_viewport_size(PHONE)
+    page.goto("/book/puzzles.html")
+    expect(board_of(page, "one yes").locator(".db-poster [data-key=Lola] .db-puppet")).to_be_visible()
+
+
+def test_the_album_shows_only_the_endings_that_the_player_reached_and_replays_their_rounds(page):
+    board = open_on_a_phone(page)
+    win_by_keyboard(board)
+    press(board, "round 2")
+    expect(board.locator(".db-title")).to_contain_text("Round 2")
+    win_by_keyboard(board)
+    press(board, "onward", "skip round")
+    finish_with_a_design_that_holds(board)
+    photos = board.locator(".db-photo")
+    expect(photos.locator("b")).to_have_text(["Lola in custard", "A duet for one"])
+    expect(photos.first.locator(".db-sign", has_text="SPLAT!")).to_be_visible()
+    expect(photos.last.locator(".db-piece")).to_have_count(0)
+    photos.last.press("Enter")
+    expect(board.locator(".db-title")).to_contain_text("Round 3")
 
 
 def test_every_puzzle_opens_on_a_phone_with_its_characters_in_sight(page):
@@ -107,10 +164,7 @@ def test_the_closing_screen_shows_the_happy_ending(page):
     open_solved_puzzles(page)
     board = board_of(page, "one yes")
     skip_to_the_blueprint(board)
-    designs = "Object.values(book.levels).flatMap(({designs}) => designs ?? [])"
-    ship(board, page.evaluate(f"{designs}.find(({{verdict}}) => verdict === 'holds').keys"))
-    board.get_by_role("button", name="Skip to the verdict").click()
-    board.get_by_role("button", name="Finish", exact=True).click()
+    finish_with_a_design_that_holds(board)
     expect(board.locator(".db-finale [data-picture=bouquet]").first).to_be_visible()
 
 
