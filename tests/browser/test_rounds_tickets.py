@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+from distlib import explore
 from distlib.browser._board.board import Board
 from distlib.browser._board.changes.puzzles import CHANGES
+from distlib.browser._board.changes.tickets_nodes import AppendingDesk
 from distlib.browser._board.displays.puzzles import DISPLAYS
 from distlib.browser._board.displays.tickets_state import office
 from distlib.puzzles import puzzle
-from tests.browser.moves import last_frame, note_and_win
+from tests.browser.moves import note_and_win
 
 NAME = "a lock with fencing tokens"
 READ, ANSWER, SET = "deliver bob>disk Read", "deliver disk>bob Count", "timer bob 0"
@@ -41,22 +43,19 @@ def second_round(*keys):
     return note_and_win(CHANGES[NAME][0].board(puzzle(NAME)), *keys)
 
 
-OLD_WRITE = f"{ANN_WRITES}(token 1"
-ANN_READS_AGAIN = ("timer lock", "deliver lock>ann", "deliver ann>disk Read")
+BOTH_READ = ("deliver ann>disk Read", "deliver disk>ann", READ, "deliver disk>bob")
+ANNS_LIST, BOBS_LIST = "deliver ann>disk Names", "deliver bob>disk Names"
 
 
 def test_accepting_only_the_last_reader_stops_the_first_rounds_attack():
-    assert "refuses Ann’s write" in second_round(OLD_WRITE)[0]
-    assert not second_round(OLD_WRITE, BOB_WRITES)[1]
+    assert "bounces off" in second_round(*BOTH_READ, ANNS_LIST)[0]
+    explore(**CHANGES[NAME][0].arguments, messages="multiset").require_holds()
 
 
-def test_anns_old_write_erases_dolly_only_between_her_new_read_and_her_new_write():
-    win = second_round(BOB_WRITES, *ANN_READS_AGAIN, OLD_WRITE)[1]
+def test_a_duplicate_read_lets_anns_stale_write_erase_dolly():
+    assert not second_round(*BOTH_READ, BOBS_LIST, ANNS_LIST)[1]
+    win = second_round(*BOTH_READ, BOBS_LIST, "deliver ann>disk Read", ANNS_LIST)[1]
     assert win["harm"] == "A pony among the stars"
-    assert not win["aftermath"]
-    new_write = ("deliver disk>ann Count", "timer ann 1", f"{ANN_WRITES}(token 3")
-    assert not second_round(BOB_WRITES, OLD_WRITE)[1]
-    assert not second_round(BOB_WRITES, *ANN_READS_AGAIN, *new_write, OLD_WRITE)[1]
 
 
 def test_dolly_is_the_second_rounds_only_victim():
@@ -76,21 +75,24 @@ def third_round(*keys):
     return note_and_win(CHANGES[NAME][1].board(puzzle(NAME)), *keys)
 
 
-def test_a_retry_counts_rex_twice_only_if_it_reads_the_first_write():
-    first, second = (f"{ANN_WRITES}(token {token}" for token in (1, 2))
-    retry = ("timer lock", "deliver lock>ann", "deliver ann>disk Read", "deliver disk>ann Count")
-    assert third_round(first, *retry, "timer ann 1", second)[1]["harm"] == "A ghost on the Ferris wheel"
-    note, win = third_round(*retry, "timer ann 0", first, second)
-    assert "No harm" in note
-    assert not win
+REX_GETS_ON = "deliver ann>disk"
+DOLLY_GETS_ON = ("timer lock bob", "deliver lock>bob", "deliver bob>disk")
+ANN_GETS_A_KEY = ("timer lock ann", "deliver lock>ann")
 
 
-def test_a_late_acknowledgement_stops_anns_retry():
-    keys = (OLD_WRITE, *ANN_READS_AGAIN, "deliver disk>ann Count", "deliver disk>ann Written")
-    assert "she stops" in third_round(*keys)[0]
-    board = CHANGES[NAME][1].board(puzzle(NAME))
-    moves = board.scene(last_frame(board, *keys)["run"])["moves"]
-    assert not [move for move in moves if move["key"].startswith("timer ann 1")]
+def test_the_growing_list_refuses_a_duplicate_even_after_another_name():
+    assert "needs a newer one" in third_round(REX_GETS_ON, *DOLLY_GETS_ON, REX_GETS_ON)[0]
+
+
+def test_a_retry_lists_rex_twice_only_if_dolly_gets_on_in_between():
+    retry = "deliver ann>disk Add(rider Rex, token {}"
+    assert "already Rex" in third_round(REX_GETS_ON, *ANN_GETS_A_KEY, retry.format(2))[0]
+    assert third_round(REX_GETS_ON, *DOLLY_GETS_ON, *ANN_GETS_A_KEY, retry.format(3))[1]
+
+
+def test_an_acknowledgement_stops_anns_retries():
+    finished, _ = AppendingDesk("Rex", token=1).on_done("disk")
+    assert finished.on_key("lock", 2) == (finished, ())
 
 
 def test_bobs_write_replaces_rex_with_dolly_on_the_list():
@@ -105,13 +107,11 @@ def test_a_ghost_rides_the_wheel_once_rex_is_counted_twice():
     assert all(any(piece["key"] == "Ghost" for piece in s["tableau"]) == bool(s["won"]) for s in scenes)
 
 
-def test_a_ghost_is_the_only_way_to_win_while_bob_waits_for_ann():
+def test_a_ghost_is_the_only_way_to_win_once_nothing_can_be_erased():
     scenes = CHANGES[NAME][1].level(puzzle(NAME))["scenes"]
     assert {scene["won"]["harm"] for scene in scenes if scene["won"]} == {"A ghost on the Ferris wheel"}
 
 
 def test_a_write_shows_the_whole_list_that_it_will_leave():
-    displays = (DISPLAYS[NAME], *(change.display for change in CHANGES[NAME]))
-    assert {each.message_from("ann", office.Write(1, 1)).text for each in displays} == {"Write: just Rex"}
-    longer = [each.message_from("ann", office.Write(3, 2)).text for each in displays]
-    assert longer == ["Write: list + Rex", "Write: Dolly, Rex", "Write: Rex, Rex"]
+    labels = [DISPLAYS[NAME].message_from("ann", office.Write(1, length)).text for length in (1, 2)]
+    assert labels == ["Write: just Rex", "Write: list + Rex"]

@@ -1,295 +1,215 @@
-"""Two hotfixes for the Ferris wheel's counter: only the last reader may write, or an expired lease is reissued."""
+"""Two hotfixes for the Ferris wheel's list: only the last reader may write, or names can only be appended."""
 
 from __future__ import annotations
 
-from dataclasses import dataclass, replace
-from importlib import import_module
-from typing import Any
+from collections.abc import Hashable, Iterable, Sequence
+from typing import Any, ClassVar
 
+from distlib.browser._board.changes import tickets_nodes as fair
 from distlib.browser._board.changes.change import Change
-from distlib.browser._board.display import Happening, Label, Stake
-from distlib.browser._board.displays.tickets import RIDERS, Tickets
-from distlib.browser._board.displays.tickets_state import aboard, office
-from distlib.node import CancelTimer, Save, Send, World
-
-mistakes: Any = import_module("distlib.consistency.leader_election.mistakes")
+from distlib.browser._board.display import Entry, Happening, Label, Stake
+from distlib.browser._board.displays.story import Story
+from distlib.browser._board.displays.tickets import RIDERS, Tickets, rider
+from distlib.browser._board.tableaux.fairground import Attendant, fairground
+from distlib.browser._board.tableaux.pieces import Piece
+from distlib.node import World
 
 GHOST = "A ghost on the Ferris wheel"
 """The headline for a rider who is listed twice."""
 
 
-class PromptDesk(office.Worker):  # type: ignore[misc]
-    """A worker that writes as soon as it has read, and starts over with each new token until it is acknowledged."""
+class _Hotfix(Story):
+    """The cards and envelopes that both hotfixes share."""
 
-    def on_granted(self, lock: str, token: int, last: int = 0) -> Any:
-        desk: Any = self
-        if desk.done or token <= desk.token:
-            return desk, ()
-        return replace(desk, token=token).ask("disk", office.Read(token))
+    top, scenery, acted_out = Tickets.top, Tickets.scenery, Tickets.acted_out
+    names: ClassVar = Tickets.names
+    symbols: ClassVar = Tickets.symbols
 
-    def on_refused(self, disk: str, token: int) -> Any:
-        return self, ()  # its token has expired, so it waits for another
+    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
+        node: Any = world.nodes[name]
+        if name in RIDERS:
+            return [rider(name, "Looks after {}")]
+        return [Entry(", ".join(node.names) or "Empty", shade=2, symbol="page")] if name == "disk" else None
 
-    def on_count(self, disk: str, token: int, count: int) -> Any:
-        return self.ask("disk", office.Write(token, count + 1)) if self.waits_for(office.Read, token) else (self, ())
+    def disk(self, name: str, saved: Any) -> str:
+        return ""  # nothing can crash, so the disk doesn't matter
 
-
-class _Desk(PromptDesk):
-    """A worker that writes when the player says so, as in round 1, and stops on any acknowledgement."""
-
-    on_count = office.Worker.on_count
-
-    def on_written(self, disk: str, token: int) -> Any:
-        desk: Any = self
-        if desk.done:
-            return desk, ()
-        cancels = (CancelTimer(name) for name in ("again", *range(len(RIDERS))))  # a timer is named after the count
-        return replace(desk, done=1, asks=None), (*cancels, Send("lock", office.Release(desk.token)))
-
-
-@dataclass(frozen=True)
-class _QueueLock(office.Lock):  # type: ignore[misc]
-    """A lock that sends Ann the next token when one expires, and passes to the `waiting` desk when it is released."""
-
-    waiting: str = ""
-
-    def on_timer(self, over: str) -> Any:
-        return self._lend("ann")
-
-    def on_release(self, worker: str, token: int) -> Any:
-        lock: Any = self
-        if worker != lock.holder:
-            return lock, ()
-        return (replace(lock, holder=""), ()) if worker == self.waiting else self._lend(self.waiting)
-
-    def _lend(self, worker: str) -> Any:
-        lock: Any = self
-        grant = Send(worker, office.Granted(lock.token + 1))
-        return replace(lock, token=lock.token + 1, holder=worker), (CancelTimer("over"), grant)
-
-
-@dataclass(frozen=True)
-class _ReservedCounter(office.Disk):  # type: ignore[misc]
-    """A counter that accepts one write from the desk that read it last, regardless of the write's token."""
-
-    reader: str = ""
-
-    def on_read(self, worker: str, token: int) -> Any:
-        counter: Any = self
-        if token <= counter.newest:
-            return self, ()  # a duplicate
-        return replace(counter, reader=worker, newest=token), (Send(worker, office.Count(token, counter.count)),)
-
-    def on_write(self, worker: str, token: int, count: int) -> Any:
-        counter: Any = self
-        if token == counter.written:
-            return self, (Send(worker, office.Written(token)),)  # a duplicate
-        if worker != self.reader:
-            return self, (Send(worker, office.Refused(token)),)
-        node = replace(counter, reader="", count=count, written=token, writes=counter.writes + 1)
-        return node, (Save(node), Send(worker, office.Written(token)))
-
-
-def _both_are_writing() -> dict[str, Any]:
-    """Return a game in which Ann's token has expired, Bob has read 0 after her, and both writes are in flight."""
-    lock, counter = _QueueLock(token=2, holder="bob", waiting="ann"), _ReservedCounter(newest=2, reader="bob")
-    return {
-        "nodes": {"ann": _Desk(), "bob": _Desk(), "lock": lock, "disk": counter},
-        "start": {
-            "ann": _Desk(token=1).ask("disk", office.Write(1, 1)),
-            "bob": _Desk(token=2).ask("disk", office.Write(2, 1)),
-            "lock": (lock, (lock.expiry(),)),
-        },
-    }
-
-
-class _Hotfix(Tickets):
-    """Narrates the steps that both hotfixes share."""
-
-    def explain(self, step: Happening) -> str:
-        clerk = step.name.title()
-        match step.subject:
-            case office.Refused():
-                return f"{clerk} needs a newer key."
-            case office.Release() if not step.is_ignored and (lock := step.after.of(_QueueLock)[0]).holder:
-                return f"{str(step.source).title()} has finished, so it’s {lock.holder.title()}’s turn."
-        return super().explain(step)
+    def message_from(self, source: str, message: Any) -> Label:
+        match message:
+            case fair.Names(names) if source == "disk":
+                return Label(f"On the list: {', '.join(names)}" if names else "The list is empty")
+            case fair.Names(names):
+                return Label(f"Write: {', '.join(names)}" if names[1:] else f"Write: just {names[0]}", "wait")
+            case fair.Key(token):
+                return Label(f"You have key\N{NO-BREAK SPACE}{token}")
+            case fair.Add(name, token):
+                return Label(f"Add {name}", "wait", detail=f"with key\N{NO-BREAK SPACE}{token}")
+        return Label("Done!", "good") if isinstance(message, fair.Done) else Label("Read the list")
 
 
 class _Reserving(_Hotfix):
-    """Shows whose name the counter will accept next."""
+    """Shows whose write the list will accept next."""
 
     goal = "Now get Dolly listed, then erased."
-    first_riders = ("Dolly",)
 
     def status(self, name: str, world: World) -> Label:
         node: Any = world.nodes[name]
-        if name == "disk" and not self.harm(world):
+        if name == "disk":
             return Label(f"only {node.reader.title()} may write" if node.reader else "nobody may write")
-        if name == "lock" and node.holder == "bob":
-            return Label("Ann gets the next key")
-        return super().status(name, world)
+        return Label("reading" if node.seen is None else "has sent a write")
+
+    def tableau(self, world: World) -> Iterable[Piece]:
+        (riders,) = world.of(fair.ReservedList)
+
+        def attendant(name: str) -> Attendant:
+            desk: Any = world.nodes[name]
+            belief = None if desk.seen is None or desk.rider in riders.aboard else len(desk.seen)
+            return Attendant(
+                name.title(), belief=belief, is_refused=riders.refused == name, has_pen=riders.reader == name
+            )
+
+        erased = sorted(riders.aboard - {*riders.names})
+        return fairground([*map(attendant, RIDERS)], riders.names, erased, "stranded" if self.harm(world) else "")
 
     def explain(self, step: Happening) -> str:
-        counter: Any = step.before.nodes["disk"]
-        match step.subject:
-            case "over":
-                return "Bob’s time is up, so the booth sends key 3 to Ann."
-            case office.Granted() if not step.is_ignored:
-                return "Ann starts over by reading the list."
-            case office.Read(token=token) if token > counter.newest:
-                return "It sends her a copy. Now Ann is the last reader."
-            case office.Read():
-                return "It has already answered that."
-            case office.Write(token=token) if token != counter.written:
-                return self._explain_write(str(step.source), step.subject.count, counter)
-        return super().explain(step)
-
-    def dead_end(self, world: World) -> str:
-        if "bob" not in self.writers(world):
-            return "Bob is no longer the last reader, so Dolly can’t be listed."
-        return "Ann’s new write used up her turn, so the list will refuse her old one."
-
-    def _explain_write(self, desk: str, count: int, counter: Any) -> str:
-        clerk = desk.title()
-        if not counter.reader:
-            return f"Boing! Each read allows one write, so {clerk} must read again."
-        if desk != counter.reader:
-            return f"Boing! {counter.reader.title()} read last, so the list refuses {clerk}’s write."
-        if count <= counter.count:
-            return "It’s from Ann, and Ann read last. Her old write says only “Rex”, so it erases Dolly."
-        return f"{clerk} read last, so the write gets in. {RIDERS[desk]} is listed."
+        (riders,) = step.before.of(fair.ReservedList)
+        if step.name in RIDERS:
+            if step.is_ignored:
+                return f"{step.name.title()} isn’t waiting for that any more."
+            return f"{step.name.title()} adds {RIDERS[step.name]}, and sends the whole list back."
+        clerk = str(step.source).title()
+        if isinstance(step.subject, fair.Read):
+            return f"{clerk} is now the last reader, and so has the pen."
+        if step.source != riders.reader:
+            return f"Boing! {clerk} doesn’t have the pen, so the write bounces off."
+        return f"{clerk} has the pen, so this write replaces the list. The next reader will get the pen."
 
     def stake(self, world: World) -> Stake:
-        writers = self.writers(world)
-        if len(writers) == len(RIDERS):
-            return super().stake(world)
-        if not writers:
-            return Stake("Dolly isn’t listed yet.", "wait")
-        if writers[0] == "ann":
-            return Stake("Dolly was never listed, so she can’t be erased.", "wait")
-        return Stake("Dolly is listed, and enjoying the view.", "wait")
-
-    def harm(self, world: World) -> str:
-        return "" if office.nothing_lost(world) else "A pony among the stars"
-
-
-class _RewritableCounter(mistakes.WriteDisk):  # type: ignore[misc]
-    """The first round's counter, except that Ann's overwriting her own first write isn't recorded as a lost update."""
-
-    def write(self, worker: str, token: int, count: int) -> Any:
-        counter: Any = self
-        if worker == "ann" and token != counter.written and count == counter.count:
-            counter = replace(counter, writes=counter.writes - 1)
-        return office.Disk.write(counter, worker, token, count)
-
-
-def _ann_is_writing() -> dict[str, Any]:
-    """Return a game in which Ann has token 1, her write is in flight, and Bob is waiting for the lock."""
-    lock, bob = _QueueLock(token=1, holder="ann", waiting="bob"), _Desk(asks=("lock", office.Acquire(0)))
-    return {
-        "nodes": {"ann": _Desk(), "bob": bob, "lock": lock, "disk": _RewritableCounter()},
-        "start": {
-            "ann": _Desk(token=1).ask("disk", office.Write(1, 1)),
-            "bob": (bob, ()),
-            "lock": (lock, (lock.expiry(),)),
-        },
-    }
-
-
-def _is_counted_once(world: World) -> bool:
-    """The count is no higher than the number of desks whose writes have been accepted."""
-    counter: Any = world.nodes["disk"]
-    return bool(counter.count <= aboard(world))
-
-
-class _Renewing(_Hotfix):
-    """Shows Ann starting over with a new token while Bob waits."""
-
-    goal = "Get Rex on the list twice."
-    first_riders = ("Rex",)
-
-    def explain(self, step: Happening) -> str:
-        counter: Any = step.before.nodes["disk"]
-        match step.subject:
-            case "over":
-                return "The booth sends key 2 to Ann. Bob must wait, so he can’t erase Rex."
-            case office.Granted() if step.name == "ann" and not step.is_ignored:
-                return "Ann hasn’t heard “Done!”, so she starts over by reading the list."
-            case office.Written() if step.name == "ann" and not step.is_ignored:
-                return "Now Ann knows that Rex is listed, so she stops and hands back the key."
-            case office.Read():
-                return "It answers “Rex”." if counter.count == 1 else super().explain(step)
-            case office.Count(count=1) if step.name == "ann" and not step.is_ignored:
-                return "Lots of dogs are called Rex, so Ann can’t tell that this one is hers."
-            case office.Write(token=token, count=count) if step.source == "ann" and 0 < counter.written < token:
-                if count == counter.count:
-                    return "Ann read an empty list both times, so she writes “Rex” again. No harm done."
-                return f"Key {token} is new, so the list treats Rex as a new rider."
-        return super().explain(step)
-
-    def stake(self, world: World) -> Stake:
-        return Stake(*self._note(world))
-
-    def dead_end(self, world: World) -> str:
-        ann: Any = world.nodes["ann"]
-        if ann.done:
-            return "Ann has heard “Done!”, so she won’t add Rex again."
-        if ("disk", "ann", office.Count(2, 0)) in world.in_flight:
-            return "Ann read an empty list both times, so each write has only one Rex."
-        return ""
-
-    def _note(self, world: World) -> tuple[str, str]:
-        ann: Any = world.nodes["ann"]
-        counter: Any = world.nodes["disk"]
+        (riders,) = world.of(fair.ReservedList)
         if self.harm(world):
-            return "Staff will hunt for the second Rex all night.", "bad"
-        if counter.count == len(RIDERS):
-            return "Rex and Dolly are listed once each.", "good"
-        if ann.done:
-            return "Ann knows that Rex is listed, so she has stopped.", "good"
-        if counter.count:
-            return "Rex is listed, but Ann doesn’t know that yet.", "wait"
-        return "Rex isn’t listed yet, and Bob is waiting.", "wait"
+            return Stake("Dolly was listed, then erased.", "bad")
+        if riders.aboard - {*riders.names}:
+            return Stake("Poor Rex, erased again! Now do that to Dolly.", "wait")
+        is_listed = "Dolly" in riders.names
+        return Stake("Dolly is listed, and enjoying the view." if is_listed else "Dolly isn’t listed yet.", "wait")
+
+    def dead_end(self, world: World) -> str:
+        return "Ann’s write will include Dolly. She needs a copy from before Dolly was listed."
 
     def harm(self, world: World) -> str:
-        return "" if _is_counted_once(world) else GHOST
+        return "" if fair.dolly_stays_listed(world) else "A pony among the stars"
+
+
+class _Appending(_Hotfix):
+    """Lets the player choose who gets each key."""
+
+    goal = "Get one rider onto the list twice."
+
+    def timer(self, name: str, timer: Hashable) -> str:
+        return f"Key to {str(timer).title()}"
+
+    def status(self, name: str, world: World) -> Label:
+        node: Any = world.nodes[name]
+        if name == "lock":
+            return Label(f"keys left: {fair.KEYS - node.token}")
+        if name == "disk":
+            return Label(f"needs a key above {node.newest}" if node.newest else "")
+        if node.is_done:
+            return Label("finished", "good")
+        return Label("waiting for “Done!”" if node.token else "waiting for a key")
+
+    def tableau(self, world: World) -> Iterable[Piece]:
+        (riders,), (booth,) = world.of(fair.GrowingList), world.of(fair.Booth)
+
+        def attendant(name: str) -> Attendant:
+            desk: Any = world.nodes[name]
+            return Attendant(
+                name.title(), desk.token, desk.token < booth.token, None, desk.is_done, riders.refused == name
+            )
+
+        return fairground([*map(attendant, RIDERS)], riders.names, (), "haunted" if self.harm(world) else "")
+
+    def explain(self, step: Happening) -> str:
+        node: Any = step.before.nodes[step.name]
+        clerk = step.name.title()
+        match step.subject:
+            case fair.Add(_, token) if token <= node.newest:
+                return f"Boing! The list has accepted key {node.newest}, so it needs a newer one."
+            case fair.Add(name) if name in node.names[-1:]:
+                return f"Boing! The key is fine, but the last name on the list is already {name}."
+            case fair.Add(name):
+                return f"The key is new, and the list doesn’t end with {name}. All aboard!"
+            case _ if step.is_ignored:
+                return f"{clerk} isn’t waiting for that any more."
+            case fair.Key():
+                return f"{clerk} hasn’t heard “Done!”, and so asks the list to add {node.rider}."
+            case fair.Done():
+                return f"{clerk} has finished, and won’t try again."
+        return f"Key {node.token} expires, and the booth lends key {node.token + 1}."
+
+    def stake(self, world: World) -> Stake:
+        (riders,) = world.of(fair.GrowingList)
+        if self.harm(world):
+            return Stake("The staff will hunt for a third rider all night.", "bad")
+        return Stake(f"The list ends with {riders.names[-1]}." if riders.names else "Nobody is listed yet.", "wait")
+
+    def dead_end(self, world: World) -> str:
+        if any(desk.is_done for desk in world.of(fair.AppendingDesk)):
+            return "Nobody retries after hearing “Done!”, and you need a retry."
+        return "The remaining keys can’t put another name between two of the same."
+
+    def harm(self, world: World) -> str:
+        return "" if fair.nobody_is_listed_twice(world) else GHOST
 
 
 CHANGES: dict[str, tuple[Change, ...]] = {
     "a lock with fencing tokens": (
         Change(
-            title="Last reader only",
-            boast="Ann’s write sneaked in after Bob’s read? Go on, try that again.",
+            title="Use one pen",
+            boast="I sold the key booth and bought a pen. One pen! Try sneaking past that.",
             last_word="But it was from Ann! I know her handwriting.",
             star=0,
-            rule="The list now ignores keys. It accepts one write from the person who read it last.",
-            so_far="Ann read the list, then Bob did. Both writes are in flight. Ann is next in line for a key.",
-            hint="Ann’s write can wait. Will she ever be the last reader again?",
+            rule="Whoever read the list last has the only pen, and may write once. Any other write bounces off.",
+            so_far="Ann and Bob have both asked to read the list. Each will add a name and write the list back.",
+            hint="Ann needs an old copy of the list, and then the pen again. Which message gets her the pen?",
+            needs_resend=True,
             why=(
-                "Ann’s old write arrived after her new read, so it got in and erased Dolly. The list checked "
-                "only who sent it. A fencing token (the key’s number) would tell the two turns apart."
+                "Your duplicate of Ann’s read won her the pen back, so her stale write erased Dolly. The list "
+                "couldn’t tell an old turn from a new one. That’s what the numbers on the keys, the fencing tokens, "
+                "were for."
             ),
             display=_Reserving(),
-            arguments=_both_are_writing(),
+            arguments={
+                "nodes": {
+                    **{desk: fair.RewritingDesk(name) for desk, name in RIDERS.items()},
+                    "disk": fair.ReservedList(),
+                },
+                "timers": 0,
+                "always": {"nothing lost": fair.dolly_stays_listed},
+            },
         ),
         Change(
-            title="Let Ann finish",
-            boast="No more cutting in. Nobody gets erased if Bob has to wait!",
-            last_word="Nobody was erased. In fact, we’ve gained a dog.",
+            title="Never erase anything",
+            boast="The booth is back, and names can only be added. It’s so safe that you can help.",
+            last_word="Nobody was erased. In fact, attendance is up by half.",
             star=1,
-            rule="Bob now waits until Ann has finished. If her key expires, she gets a new one and starts over.",
-            so_far="The list checks keys again. Ann’s write, which adds Rex, is in flight.",
-            hint="Only “Done!” tells Ann that Rex is listed. What will she read if she starts over without it?",
+            rule="Each new name needs a newer key, and the list refuses the same name twice in a row.",
+            so_far="You hand out the keys. Ann and Bob try again with every key they get, until they hear “Done!”",
+            hint="The list compares a name only with the last one. Who could get on in between?",
             why=(
-                "You kept “Done!” from Ann, so she started over, mistook Rex for another dog, and added him again. "
-                "Her retry had a new key, so the list accepted it. A lock doesn’t make a retry idempotent (safe to "
-                "repeat)."
+                "You held back “Done!” to force a retry, and slipped the other rider in between. The retry had a new "
+                "key, so it looked like a new request. Fencing stops stale writes, but it can’t recognize a retry."
             ),
-            display=_Renewing(),
+            display=_Appending(),
             arguments={
-                **_ann_is_writing(),
-                "always": {"nothing lost": office.nothing_lost, "counted once": _is_counted_once},
+                "nodes": {
+                    **{desk: fair.AppendingDesk(name) for desk, name in RIDERS.items()},
+                    "lock": fair.Booth(),
+                    "disk": fair.GrowingList(),
+                },
+                "start": {"ann": fair.AppendingDesk("Rex").on_key("lock", 1)},
+                "timers": {"lock": fair.KEYS - 1},
+                "always": {"listed once": fair.nobody_is_listed_twice},
             },
         ),
     ),

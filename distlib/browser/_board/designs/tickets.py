@@ -4,16 +4,35 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
+from importlib import import_module
 from typing import Any
 
 from distlib.browser._board.changes.script import Move
-from distlib.browser._board.changes.tickets import GHOST, PromptDesk, mistakes
+from distlib.browser._board.changes.tickets import GHOST
 from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option, Panel
 from distlib.browser._board.display import Entry, Happening, Label, Stake
 from distlib.browser._board.displays.tickets import RIDERS, Tickets, rider
 from distlib.browser._board.displays.tickets_state import office
 from distlib.browser._board.tableaux.fairground import Ending
 from distlib.node import Message, Send, World
+
+mistakes: Any = import_module("distlib.consistency.leader_election.mistakes")
+
+
+class _PromptDesk(office.Worker):  # type: ignore[misc]
+    """A worker that writes as soon as it has read, and starts over with each new token until it is acknowledged."""
+
+    def on_granted(self, lock: str, token: int, last: int = 0) -> Any:
+        desk: Any = self
+        if desk.done or token <= desk.token:
+            return desk, ()
+        return replace(desk, token=token).ask("disk", office.Read(token))
+
+    def on_refused(self, disk: str, token: int) -> Any:
+        return self, ()  # its token has expired, so it waits for another
+
+    def on_count(self, disk: str, token: int, count: int) -> Any:
+        return self.ask("disk", office.Write(token, count + 1)) if self.waits_for(office.Read, token) else (self, ())
 
 
 @dataclass(frozen=True)
@@ -179,7 +198,7 @@ def _story(fence: str, repeat: str) -> dict[str, Any]:
                 Move("deliver bob>lock Release", "Ann’s key expired before she finished, so she gets another turn."),
                 Move("deliver lock>ann Granted", "She doesn’t know that Rex is listed, so she starts over."),
                 Move("deliver ann>disk Read", "It answers “Rex, Dolly”."),
-                Move("deliver disk>ann Count", "Lots of dogs are called Rex, so Ann adds hers."),
+                Move("deliver disk>ann Count", "Ann doesn’t check the names. She just adds hers at the end."),
                 Move("deliver ann>disk Write(token 3", "This is the first write with key 3, so the list accepts it."),
             ),
             "why": (
@@ -214,12 +233,12 @@ def _draft(fence: str, repeat: str) -> Draft:
     counter = (_Counter if fence == "read" else _OpenCounter)(checks_jobs=repeat == "job")
     lock, effects = _Lock(notifies=fence == "expiry", waiting="bob").on_acquire("ann", 0)[0].on_timer("over")
     start = {
-        "ann": PromptDesk().on_granted("lock", 1)[0].on_count("disk", 1, 0),
-        "bob": PromptDesk().on_granted("lock", lock.token),
+        "ann": _PromptDesk().on_granted("lock", 1)[0].on_count("disk", 1, 0),
+        "bob": _PromptDesk().on_granted("lock", lock.token),
         "lock": (lock, effects[1:]),  # Bob has already received his grant
     }
     arguments = {
-        "nodes": {"ann": PromptDesk(), "bob": PromptDesk(), "lock": lock, "disk": counter},
+        "nodes": {"ann": _PromptDesk(), "bob": _PromptDesk(), "lock": lock, "disk": counter},
         "start": start,
         "always": {"nothing lost": office.nothing_lost, "nobody counted twice": _nobody_counted_twice},
     }
@@ -250,7 +269,7 @@ _RETRY = (
 BLUEPRINTS = {
     "a lock with fencing tokens": Blueprint(
         goal="List Rex and Dolly: nobody stranded, and no ghosts.",
-        premise="Bob won’t wait for ever, so he’s next if Ann’s key expires. She starts over later, with a new key.",
+        premise="As in round 1, Ann and Bob read the list and rewrite it. If a key expires, its holder retries later.",
         decisions=(
             Decision("fence", "When does the list shut out key 1?", _FENCES, _LATE_WRITE),
             Decision("repeat", "How does the list spot a retry?", _REPEATS, _RETRY),

@@ -104,7 +104,7 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
         ("Ann", "Something up there is howling at the moon."),
     ],
     "A pony among the stars": [("Bob", "I know I listed her. So why is the sky neighing?")],
-    "A ghost on the Ferris wheel": [("Ann", "I only let one Rex on. So who’s the other one?")],
+    "A ghost on the Ferris wheel": [("Ann", "We only let two on. So who’s the third?")],
     "Everyone gets home": [("Bob", "Two on, two off. I almost miss the ghost.")],
     "Only the liar still has a vote": [("Mal", "It’s so sad when you can’t trust your friends.")],
     "Voted for pizza, got a jet": [("Mal", "Think of it as very fast delivery.")],

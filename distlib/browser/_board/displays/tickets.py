@@ -212,8 +212,8 @@ class _LateWrite(Tickets):
 
     title = "A lock with fencing tokens"
     story = (
-        "At closing time, only listed riders are let off the Ferris wheel. "
-        "Ann must add Rex, and Bob must add Dolly the pony. They take turns, using numbered keys that expire. "
+        "Ann must add Rex to the Ferris wheel’s rider list, and Bob must add Dolly. Listed riders go aboard, and "
+        "erased ones get left there. Ann and Bob take turns with numbered keys, but the list can’t see a key expire. "
         "Once the list accepts a write with key 2, it refuses key 1."
     )
     goal = "Get Rex the dog listed, then erased."
@@ -294,7 +294,7 @@ class _LateWrite(Tickets):
         second = _OTHER[self.writers(world)[0]]
         is_misled = any(("disk", second, office.Count(key, 0)) in world.in_flight for key in range(lock.token + 1))
         if second == "bob" and not is_misled:
-            return "Rex was listed before Bob read the list, so Bob’s write includes him."
+            return "Rex got on too early: any copy of the list that Bob reads includes him."
         if counter.written >= _SECOND_KEY:
             return "The list accepted a write with key 2, so it refuses key 1."
         return "The list won’t accept any more writes based on a stale read."
@@ -352,9 +352,7 @@ def _explain_desk(step: Happening) -> str:
         case office.Granted():
             return f"{clerk} starts by reading the list."
         case office.Count():
-            return (
-                f"{clerk} now has a copy of the list. Tap “Add {RIDERS[step.name]}” to write it back with the new name."
-            )
+            return f"{clerk} is hunting for a pen. Tap “Add {RIDERS[step.name]}” when you want the new list sent."
         case office.Written():
             return f"{clerk} has finished, and hands back the key."
         case office.Refused():

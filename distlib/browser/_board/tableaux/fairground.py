@@ -15,17 +15,19 @@ class Attendant(NamedTuple):
     """Ann or Bob. `key` is the number on the attendant's key, or 0, and `belief` is how many names they have read."""
 
     name: str
-    key: int
-    has_expired: bool
-    belief: int | None
-    is_done: bool
-    is_refused: bool
+    key: int = 0
+    has_expired: bool = False
+    belief: int | None = None
+    is_done: bool = False
+    is_refused: bool = False
+    has_pen: bool = False
 
 
-_BALLOON, _SAUCER = picture("balloon"), picture("flying-saucer")
+_BALLOON, _SAUCER, _PEN = picture("balloon"), picture("flying-saucer"), picture("fountain-pen")
 _ON_FOOT = {"Rex": picture("dog"), "Dolly": picture("horse")}
 _SEATED = {"Rex": picture("dog-face"), "Dolly": picture("horse-face"), "Ghost": picture("ghost")}
 _CRIES = {"Rex": "Awoooo!", "Dolly": "Neigh?!", "Ghost": "Wheee!"}
+_DELIGHTS = {"Rex": "Best day ever!", "Dolly": "I’m Pegasus!"}
 _SIDES = {"Ann": -1, "Rex": -1, "Bob": 1, "Dolly": 1}
 _HUB_Y, _RADIUS = -96, 84
 _POST, _TALL = 196, 1.1
@@ -47,7 +49,7 @@ def fairground(
 ) -> Iterator[Piece]:
     """Yield the scene. The `listed` riders are on the wheel until an ending, when an `erased` one is left behind."""
     left_behind = erased[0] if ending == "stranded" else "Ghost" if ending == "haunted" else ""
-    seated = [left_behind] if left_behind else [] if ending else listed
+    seated = [left_behind] if left_behind else [] if ending else [*listed, *erased]
     if left_behind:
         yield from _night(left_behind)
     yield from _wheel(seated, _TURNS_TO_THE_TOP.get(left_behind, 0))
@@ -60,6 +62,10 @@ def fairground(
         yield from _at_closing_time(attendant.name, ending, seated) if ending else _at_work(attendant, len(listed))
     if left_behind:
         yield Sign(_CRIES[left_behind], -112, -170, "wait", 24, turn=-8, motion="shake", key="cry")
+    elif seated:
+        latest = seated[-1]
+        remark = "Not again!" if erased else _DELIGHTS[latest]
+        yield Sign(remark, 70 * _SIDES[latest], -148, "speech", 16, motion="bounce", key="cry")
 
 
 def _digit(value: int, colour: Colour, x: float, y: float, size: float, key: str) -> Piece:
@@ -122,12 +128,14 @@ def _at_work(attendant: Attendant, count: int) -> Iterator[Piece]:
     if attendant.is_done:
         yield Person(name, x, 6, "cheer", "happy", scale=_TALL, is_flipped=is_right)
         return
-    if not attendant.key:
-        yield Person(name, x, 6, "stand", "suspicious", scale=_TALL, is_flipped=is_right)
-        return
-    mood: Mood = "shocked" if attendant.is_refused else "calm" if attendant.belief is None else "smug"
-    yield Person(name, x, 6, "wave", mood, scale=_TALL, is_flipped=is_right)
-    yield from _key(attendant, 150 * side)
+    has_turn = attendant.key or attendant.has_pen
+    mood: Mood = "smug" if attendant.belief is not None else "calm" if has_turn else "suspicious"
+    mood = "shocked" if attendant.is_refused else mood
+    yield Person(name, x, 6, "wave" if has_turn else "stand", mood, scale=_TALL, is_flipped=is_right)
+    if attendant.key:
+        yield from _key(attendant, 150 * side)
+    if attendant.has_pen:
+        yield Prop(_PEN, 146 * side, -62, 66, key="pen", is_flipped=is_right, turn=16 * side)
     if attendant.is_refused:
         yield Sign("Boing!", 180 * side, -134, "bad", 20, turn=-8, motion="shake")
     elif attendant.belief == 0:
