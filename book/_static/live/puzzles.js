@@ -9,6 +9,7 @@ book.levels = {};
   const folder = new URL("../boards/", document.currentScript.src);
   const places = [...document.querySelectorAll(".board-place")];
   const screens = new Map(); // on a phone, each place has one
+  let firstGame; // the cover's, once it has been shown
   const namesOf = (place) => place.dataset.boards.split(" ");
 
   const starredIn = (place) => [book.store.get(STARRED + namesOf(place)[0]) ?? []].flat();
@@ -31,8 +32,8 @@ book.levels = {};
   /* The cover's first game leads to its second by way of a design round. Winning that unlocks a tab for the third. */
   const onTheCover = (place, name) => {
     const [hasty, twice] = namesOf(place);
-    const go = async () => {
-      (await show(place, twice))?.view.bringIntoView();
+    const goTo = (other) => async () => {
+      (await show(place, other))?.view.bringIntoView();
       place.querySelector("button.db-letter")?.focus({ preventScroll: true });
     };
     const chapter = document.querySelector(".cover-note a");
@@ -41,8 +42,9 @@ book.levels = {};
       aside: chapter && { label: "Read the chapter", go: () => chapter.click() },
     };
     const isSolved = Boolean(book.store.get(SOLVED + name));
-    if (name === hasty) return { ...exits, isSolved, opensNormally: !isSolved, showsDeadEnds: true, sequel: { label: "Round 3: make $40 appear", go } };
-    return { ...exits, isPuzzle: true, isSolved, showsDeadEnds: name === twice, round: name === twice ? 3 : 4 };
+    if (name === hasty) return { ...exits, isSolved, opensNormally: !isSolved, showsDeadEnds: true, sequel: { label: "Round 3: make $40 appear", go: goTo(twice) } };
+    const prequel = firstGame && { game: firstGame, go: goTo(hasty) };
+    return { ...exits, prequel, isPuzzle: true, isSolved, showsDeadEnds: name === twice, round: name === twice ? 3 : 4 };
   };
 
   /* A solved puzzle leads to the next unsolved one, and to the chapter that its explanation links to. */
@@ -101,6 +103,7 @@ book.levels = {};
     const host = screens.get(place)?.host ?? place;
     const game = dsBoard.play(host, level, { ...options, ...onTheCover(place, name) });
     const [first] = namesOf(place);
+    if (name === first) firstGame = game;
     if (name !== first || book.store.get(SOLVED + first)) host.prepend(tabs(place, name)); // a first visit has one path
     return game;
   };

@@ -319,11 +319,8 @@ class _BusySign(Pizza):
 _VOTE_THEN_SAVE = (
     Change(
         title="Add a health check",
-        rule="A robot that has forgotten which end it plays will dress as the head when it hears “Go!”",
-        so_far=(
-            "Robots still say yes before saving, so the mayor now also asks “Any crashes?” "
-            "Sparky is the head. Rusty must answer “Yes” and “All fine”."
-        ),
+        rule="The mayor now also asks “Any crashes?” A robot that forgets its part dresses as the head on “Go!”",
+        so_far=("Robots still say yes before saving. Sparky is the head. Rusty must answer “Yes” and “All fine”."),
         why=(
             "The health check arrived first, so Rusty said “All fine”, and then said yes, crashed and forgot. "
             "A check describes the past, and only a promise on disk covers the future."
@@ -341,7 +338,7 @@ _VOTE_THEN_SAVE = (
         },
     ),
     Change(
-        title="Add a BUSY sign",
+        title="Take a second job",
         rule="When Rusty takes a job, it puts up a BUSY sign. It refuses other jobs until it hears “Job done”.",
         so_far="Rusty also delivers pizza, and has just brought the mayor one. Start with the mayor’s “Job done”.",
         why=(
@@ -350,7 +347,7 @@ _VOTE_THEN_SAVE = (
         ),
         hint="Rusty must accept both the parade and a pizza order. Which message clears BUSY, and can it arrive twice?",
         needs_resend=True,
-        boast="Rusty saves first now, so crashes can’t help you. And BUSY means BUSY.",
+        boast="Fine, Rusty saves first. It’s so reliable now that I got it a second job.",
         last_word="On the bright side, it arrived in under 30 minutes.",
         star=2,
         display=_BusySign(),

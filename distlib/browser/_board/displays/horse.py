@@ -219,7 +219,7 @@ def _explain_robot(step: Happening, before: str, after: str) -> str:
     if step.kind is Kind.START:
         return f"{robot} reads its disk, and carries on." if after else f"{robot}’s disk is empty. Horse? What horse?"
     if step.kind is Kind.TIMER:
-        return f"{robot} is getting nervous, and checks with the other end."
+        return f"{robot} can’t wait, and checks with the other end."
     if (before, after) == ("", tpc.COMMITTED):
         luck = "Lucky guess! It can’t pull out now." if step.name == SPARKY else "Oh dear."
         return f"{robot} has forgotten its part, but obeys “Go!” and dresses as the head. {luck}"
@@ -263,7 +263,7 @@ class _VoteThenSave(Horse):
         "Once both have said yes, the mayor shouts “Go!” to start the parade. "
         "Sparky tells the mayor “Yes” first, and only then saves that promise to disk."
     )
-    goal = "Make Sparky quit a parade that goes ahead."
+    goal = "Make Sparky quit, and Rusty hear “Go!”"
     on_loss = "A lost message only makes a robot late. Sparky has to pull out for good."
     normal = "Both robots say yes, the mayor shouts “Go!”, and the village gets a whole horse."
     boast = "Two robots, one horse costume. Even a crash won’t stop this parade."

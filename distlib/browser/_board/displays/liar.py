@@ -23,7 +23,7 @@ VOTERS = {"a": "Ann", "b": "Bob", "c": "Cat", "liar": "Mal"}
 """Everyone who may vote. Cat joins only in later rounds."""
 _MOODS = (
     Label("that’s you, and you want both"),
-    Label("keeps a straight face"),
+    Label("is enjoying this"),
     Label("honest by accident", "bad"),
     Label("not even blushing"),  # behind a mask, the laugh of a "good" status looks like a scream
 )

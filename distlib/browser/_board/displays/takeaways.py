@@ -114,7 +114,7 @@ TAKEAWAYS = {
     "a lock with fencing tokens": Takeaway(
         "Fencing tokens",
         "A key that expires is a lease, and its number is a fencing token. The booth is a lock service, and the list "
-        "is storage. If a write depends on a read, storage must reject older tokens from that read on. A retry may "
+        "is storage. Once storage has seen a token, even in a read, it must reject all older ones. A retry may "
         "have a new token, so each request also needs its own ID, like a rider’s ticket.",
         farewell="My office key has stopped working. I see that yours has a higher number.",
     ),
@@ -142,8 +142,8 @@ TAKEAWAYS = {
     "a majority with a liar": Takeaway(
         "Byzantine faults",
         "Mal stands for a server that has been hacked or has gone haywire. A majority copes with crashes, but "
-        "surviving one liar on an unreliable network takes four servers and a quorum of three. In general, tolerating "
-        "f liars takes 3f + 1 servers. Many blockchains are built on that arithmetic.",
+        "surviving one liar on an unreliable network takes four servers and a quorum of three. In general, fewer "
+        "than a third of the servers may lie. Many blockchains are built on that arithmetic.",
         farewell="Mal loves my design. What do you mean, he said the same about yours?",
     ),
     "back from the dead": Takeaway(

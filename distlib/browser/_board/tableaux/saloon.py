@@ -55,7 +55,7 @@ def two_counts(counts: Sequence[Count], outcome: Outcome, *, has_cat: bool) -> I
     if outcome == "veto":
         yield Prop(_COBWEB, 0, 8, 66)
     if outcome == "foiled":
-        yield Sign("2–2. I need 3!", 180, -120, "speech", 15, key="Bob says")
+        yield Sign("No pizza, then.", 176, -120, "speech", 15, key="Bob says")
 
 
 def _board(count: Count) -> Iterator[Piece]:
@@ -97,7 +97,7 @@ def _voter(count: Count, outcome: Outcome) -> Iterator[Piece]:
 
 def _mal(outcome: Outcome, *, is_halfway: bool) -> Iterator[Piece]:
     if outcome:
-        yield Person("Mal", 0, -14, "shrug", "sheepish")
+        yield Person("Mal", 0, -14, "shrug", "worried")
     else:
         yield Person("Mal", 0, -14, "cheer" if is_halfway else "stand", "smug")
     yield Shape("M-30 6q-10-28 0-54h60q10 26 0 54z", "wood")

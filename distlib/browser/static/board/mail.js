@@ -10,8 +10,8 @@
   const [LEAST_LEAD, MOST_LEAD] = [14, 44]; // between a card and the first envelope of its lane
   const ROOMY_PIXELS = 90; // what each half of the network keeps for envelopes before that lead is lengthened
   const CRAMPED_PIXELS = 150; // in a narrower lane, an envelope's label would wrap
-  const MOST_ABREAST = 3;
-  const MANY = 5; // more envelopes than this are flattened
+  const MOST_ABREAST = 4;
+  const MANY = 5; // more envelopes than this are flattened; a wide stage has room for one more
   const NARROW_PIXELS = 600; // as in board.css
 
   const overlap = (one, other, margin) =>
@@ -198,8 +198,9 @@
       this.network.classList.toggle("db-sorted", hasTrays);
       const area = this.box(this.network);
       const lanes = this.lanes(area, mayBorrow);
-      const canBorrow = hasTrays && !mayBorrow && this.width < NARROW_PIXELS;
-      if (canBorrow && lanes.some(({ room }) => room < CRAMPED_PIXELS)) return this.plan(obstacle, true);
+      const canBorrow = !mayBorrow && (this.width < NARROW_PIXELS ? hasTrays : this.hasTableau);
+      const isCramped = ({ room, queue }) => room < CRAMPED_PIXELS || (!hasTrays && queue.length > 1 && room < 2 * CRAMPED_PIXELS);
+      if (canBorrow && lanes.some(isCramped)) return this.plan(obstacle, true);
       const [least, most] = hasTrays ? [Tray.LEAD, Tray.LEAD] : [LEAST_LEAD, MOST_LEAD];
       for (const { room, queue } of lanes) for (const { element } of queue) element.style.maxWidth = `${room - GAP - (hasTrays ? 2 * Tray.RIM : 0)}px`;
       for (const envelope of this.envelopes.values()) envelope.size = { width: envelope.element.offsetWidth, height: envelope.element.offsetHeight };
@@ -238,7 +239,7 @@
       const needed = obstacle.dataset.place === "network" ? obstacle.offsetHeight + 2 * GAP : 0;
       if (network.offsetHeight < needed) network.style.minHeight = `${needed}px`;
       if (!envelopes.size || !network.offsetWidth) return this.wires.replaceChildren();
-      if (this.isGame && envelopes.size > MANY) network.classList.add("db-crowded");
+      if (this.isGame && envelopes.size > (this.width < NARROW_PIXELS ? MANY : MANY + 1)) network.classList.add("db-crowded");
       let slots = this.plan(obstacle);
       if (!slots) network.classList.add("db-crowded");
       for (let tries = 0; !slots && tries < 200; tries++) {

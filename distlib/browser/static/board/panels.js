@@ -145,7 +145,7 @@
       back,
       options.isPuzzle && button("story", () => game.view.showStory(options.rounds?.game.level ?? level), { symbol: "page" }, text("story")),
       hasOthers && tool("more", () => game.more(), "dot", "more", isOver || Boolean(run.job)),
-      (mayResend || (run.mayEverResend && !hasOthers)) && tool("resend", () => game.resend(), "send", "resend", isOver || !mayResend, { look: mayResend && isResendDue && "move" }),
+      run.keepsMessages && (!hasOthers || mayResend) && tool("resend", () => game.resend(), "send", "resend", isOver || !mayResend, { look: mayResend && isResendDue && "move" }),
       hasClaims && tool("hint", () => game.hint(), "hint", costsStar ? "costlyHint" : "hint", isOver, { isPressed: game.isGuided, look: isStuck && "offered" }),
       hasClaims && game.acceptsVerdict && !game.proof && declare,
     ];
@@ -262,7 +262,7 @@
     const sentence = (word) => el("span", {}, text(word));
     const items = [mayLose && item("cross", "keyLose"), mayCrash && item("plug", "keyCrash"), hasButtons && sentence("keyButtons")];
     // Mentioning Resend only in the rounds that need it would give their trick away.
-    return el(".key", {}, mayDeliver && sentence("begin"), items, run.mayEverResend && sentence("keyResend"));
+    return el(".key", {}, mayDeliver && sentence("begin"), items, run.keepsMessages && sentence("keyResend"));
   };
 
   /* Return the step counter. A puzzle has none, because its goal is the harm, which takes more taps than the flaw does. */

@@ -550,6 +550,7 @@
    * load           takes the number of a later level, and returns a promise of it; this enables the later rounds
    * round          the number of this round, if it isn't the first
    * sequel         a button that replaces the closing screen, once the player has designed a fix that holds
+   * prequel        the {game} that led to this one, and a function {go} that returns to it, for the closing screen
    * isSolved       whether the second round is open from the start
    * starred        the numbers of the stars that changes have earned before; without it, there are no stars
    * rounds         the Rounds that have opened this game, if it is a later round

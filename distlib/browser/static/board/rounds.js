@@ -67,7 +67,7 @@
     }
 
     backButton() {
-      return button("back", () => this.returnToFirstRound(), { symbol: "previous" }, text("round", { number: this.game.options.round ?? 1 }));
+      return button("back", () => this.returnToFirstRound(), { symbol: "reset" }, text("round", { number: this.game.options.round ?? 1 }));
     }
 
     /* Record that the player has broken a change, which earns a star if it `isSolved` without the gold ring. */
@@ -106,11 +106,14 @@
     finish() {
       const { game } = this;
       const { level, options } = game;
+      const { prequel } = options;
       const rounds = [
+        ...(prequel ? [{ action: "prequel", number: 1, go: prequel.go, ending: prequel.game.ending }] : []),
         { action: "back", number: options.round ?? 1, go: () => this.returnToFirstRound(), ending: game.ending },
         ...this.changes.map(({ ending }, place) => ({ action: `change ${place}`, number: place + 2, go: () => this.deploy(place), ending })),
       ];
-      const happyEnding = (this.designer?.winner?.attack.at(-1).scene ?? level.opening).tableau;
+      const happyRun = this.designer?.winner?.attack ?? (prequel?.game ?? game).level.normalRun;
+      const happyEnding = (happyRun.at(-1)?.scene ?? level.opening).tableau;
       const screen = dsBoard.drawClosing(game, { rounds, happyEnding, redesign: level.hasBlueprint && (() => this.design()) });
       this.show(screen, text("puzzleComplete"), "[data-do=onward]");
       dsBoard.confetti(screen.firstChild);

@@ -68,8 +68,6 @@
        * been delivered or lost, which the board hides until they are sent again. Those that are `doubled` have
        * been retried while still in flight, and can be delivered twice. */
       this.keepsMessages = level.network === "set";
-      const hasPlainMail = ({ flying }) => flying.some(({ offer, isRedundant }) => !offer && !isRedundant);
-      this.mayEverResend = this.keepsMessages && (level.scenes?.some(hasPlainMail) ?? true);
       this.isOrdered = level.network === "fifo";
       const { opening } = level;
       const old = opening.flying.filter(({ offer }) => offer).map(({ id }) => id); // the player has yet to send these
@@ -209,8 +207,10 @@
     resendable(wanted) {
       const { old, scene } = this.now;
       const isGone = ({ id, isLastCopy }) => isLastCopy && this.frames.findLast(({ event }) => event?.envelope?.id === id)?.event.kind === "lose";
-      const hidden = scene.flying.filter((one) => old.includes(one.id) && !one.offer && (one.id === wanted || !(one.isRedundant || isGone(one))));
-      return hidden.sort((one, other) => old.lastIndexOf(other.id) - old.lastIndexOf(one.id));
+      const firstHandled = ({ id }) => this.frames.findIndex(({ event }) => event?.envelope?.id === id); // resending doesn't change this
+      const wasSent = (one) => !one.offer || firstHandled(one) >= 0;
+      const hidden = scene.flying.filter((one) => old.includes(one.id) && wasSent(one) && (one.id === wanted || !(one.isRedundant || isGone(one))));
+      return hidden.sort((one, other) => firstHandled(other) - firstHandled(one));
     }
 
     resend(envelope) {
