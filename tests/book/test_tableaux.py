@@ -96,7 +96,7 @@ def test_a_coordinator_that_has_decided_stops_saying_that_it_is_counting(page):
 
 
 def test_the_characters_step_aside_rather_than_peep_out_between_envelopes_on_a_short_screen(page):
-    board = start_the_covers_list(page, {"width": 390, "height": 664})
+    board = start_the_covers_list(page, {"width": 390, "height": 720})
     expect(board.locator(".db-tableau")).to_have_css("opacity", "1")
     press(board, "plug", "start coordinator", "deliver coordinator>p2")
     expect(board.locator(".db-tableau")).to_have_css("opacity", "0")
@@ -190,3 +190,17 @@ def test_a_dead_end_gives_its_reason_immediately_and_rewinds_to_the_last_chance(
     press(board, "rewind")
     expect(board.locator(f"[data-do^='{HUGO_IS_ASKED}']")).to_be_visible()
     expect(board.locator("[data-do^='deliver p1>coordinator Vote']")).to_be_visible()
+
+
+def test_a_desktops_envelopes_use_the_empty_lanes_and_a_forged_vote_can_be_resent(page):
+    page.set_viewport_size({"width": 1366, "height": 900})
+    open_solved_puzzles(page)
+    board = board_of(page, "a majority with a liar")
+    press(board, "round 2")
+    for name in ("Vote for a pony", "Vote “Pizza” as Ann", "Vote “Pizza” as Bob"):
+        board.get_by_role("button", name=name).click()
+    envelopes = board.locator(".db-envelope")
+    expect(envelopes).to_have_count(4)
+    assert len({envelope.bounding_box()["y"] for envelope in envelopes.all()}) == 1
+    board.locator(".db-letter", has_text="Ann: Pizza").click()
+    expect(board.locator("[data-do=resend]")).to_be_enabled()

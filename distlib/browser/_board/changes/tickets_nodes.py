@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, replace
-from typing import Any
+from typing import Any, Self
 
 from distlib.browser._board.displays.tickets import RIDERS
 from distlib.node import CancelTimer, Message, Node, Send, SetTimer, Step, World
@@ -45,13 +45,13 @@ class Done(Message):
 
 
 @dataclass(frozen=True)
-class RiderList(Node):
+class RiderList(Node[Message, None]):
     """The state that both lists share."""
 
     names: tuple[str, ...] = ()
     refused: str = ""  # the sender of the latest request, if that was turned down; only the display reads it
 
-    def on_start(self, saved: Any) -> Step:
+    def on_start(self, saved: None) -> Step[Self]:
         return self, ()
 
 
@@ -62,26 +62,26 @@ class ReservedList(RiderList):
     reader: str = ""
     aboard: frozenset[str] = frozenset()  # every rider who has ever been listed
 
-    def on_read(self, desk: str) -> Step:
+    def on_read(self, desk: str) -> Step[Self]:
         return replace(self, reader=desk, refused=""), (Send(desk, Names(self.names)),)
 
-    def on_names(self, desk: str, names: tuple[str, ...]) -> Step:
+    def on_names(self, desk: str, names: tuple[str, ...]) -> Step[Self]:
         if desk != self.reader:
             return replace(self, refused=desk), ()
-        return ReservedList(names, aboard=self.aboard | {*names}), ()
+        return replace(self, names=names, reader="", refused="", aboard=self.aboard | {*names}), ()
 
 
 @dataclass(frozen=True)
-class RewritingDesk(Node):
+class RewritingDesk(Node[Message, None]):
     """A desk that reads the list once, and writes it back with its rider added."""
 
     rider: str
     seen: tuple[str, ...] | None = None
 
-    def on_start(self, saved: Any) -> Step:
+    def on_start(self, saved: None) -> Step[Self]:
         return self, (Send("disk", Read()),)
 
-    def on_names(self, disk: str, names: tuple[str, ...]) -> Step:
+    def on_names(self, disk: str, names: tuple[str, ...]) -> Step[Self]:
         if self.seen is not None:
             return self, ()
         return replace(self, seen=names), (Send(disk, Names((*names, self.rider))),)
@@ -93,45 +93,45 @@ class GrowingList(RiderList):
 
     newest: int = 0
 
-    def on_add(self, desk: str, rider: str, token: int) -> Step:
+    def on_add(self, desk: str, rider: str, token: int) -> Step[Self]:
         if token <= self.newest or rider in self.names[-1:]:
             return replace(self, refused=desk), ()
-        return GrowingList((*self.names, rider), newest=token), (Send(desk, Done()),)
+        return replace(self, names=(*self.names, rider), refused="", newest=token), (Send(desk, Done()),)
 
 
 @dataclass(frozen=True)
-class AppendingDesk(Node):
+class AppendingDesk(Node[Message, None]):
     """A desk that asks to append its rider with each new token, until it is acknowledged."""
 
     rider: str
     token: int = 0
     is_done: bool = False
 
-    def on_start(self, saved: Any) -> Step:
+    def on_start(self, saved: None) -> Step[Self]:
         return self, ()
 
-    def on_key(self, booth: str, token: int) -> Step:
+    def on_key(self, booth: str, token: int) -> Step[Self]:
         if self.is_done or token <= self.token:
             return self, ()
         return replace(self, token=token), (Send("disk", Add(self.rider, token)),)
 
-    def on_done(self, disk: str) -> Step:
+    def on_done(self, disk: str) -> Step[Self]:
         return replace(self, is_done=True), ()
 
 
 @dataclass(frozen=True)
-class Booth(Node):
+class Booth(Node[Message, None]):
     """A lock service with a timer for each desk, which ends the current lease and grants that desk the next one."""
 
     token: int = 1
 
-    def on_start(self, saved: Any) -> Step:
+    def on_start(self, saved: None) -> Step[Self]:
         return self, tuple(SetTimer(desk, (1, 1)) for desk in RIDERS)
 
-    def on_timer(self, desk: Any) -> Step:
+    def on_timer(self, desk: Any) -> Step[Self]:
         token = self.token + 1
         timers = [SetTimer(each, (1, 1)) if token < KEYS else CancelTimer(each) for each in RIDERS]
-        return Booth(token), (Send(desk, Key(token)), *timers)
+        return replace(self, token=token), (Send(desk, Key(token)), *timers)
 
 
 def dolly_stays_listed(world: World) -> bool:
