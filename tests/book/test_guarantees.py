@@ -33,7 +33,7 @@ def test_breaking_the_first_guarantee_earns_the_star_and_the_model_checker_then_
     lose_the_order(board)
     expect(board.locator(".db-verdict")).to_have_text("Paid for, never sent")
     expect(board.locator(".db-stars")).to_have_accessible_name("Stars: 1 of 3")
-    expect(board.locator(".db-remark")).to_have_text("One star! This puzzle has two more to win.")
+    expect(board.locator(".db-remark")).to_have_text("Your first star! This puzzle has two more to win.")
     expect(board.get_by_role("button", name="Next: a quick bet")).to_be_focused()
     bet(board, rightly=True)
     expect(board.locator(".db-guarantee[data-tone=good]")).to_contain_text("Mia never gets a bike without paying.")

@@ -204,3 +204,11 @@ def test_a_desktops_envelopes_use_the_empty_lanes_and_a_forged_vote_can_be_resen
     assert len({envelope.bounding_box()["y"] for envelope in envelopes.all()}) == 1
     board.locator(".db-letter", has_text="Ann: Pizza").click()
     expect(board.locator("[data-do=resend]")).to_be_enabled()
+
+
+def test_bob_writes_as_soon_as_he_has_read_and_one_undo_takes_back_both(page):
+    board = open_on_a_phone(page, "a lock with fencing tokens")
+    press(board, "timer lock", "deliver bob>lock", "deliver lock>bob", "deliver bob>disk", "deliver disk>bob")
+    expect(board.locator("[data-do^='deliver bob>disk Write']")).to_be_visible()
+    press(board, "undo")
+    expect(board.locator("[data-do^='deliver disk>bob']")).to_be_visible()

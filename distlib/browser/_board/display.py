@@ -202,6 +202,8 @@ class Display:
     """The nodes that get no card, because the `prelude` ends their part. Messages to them must be redundant."""
     acted_out: Sequence[str] = ()
     """The nodes whose `entries` the `tableau` shows, so that their cards can leave them out and make room for it."""
+    automatic_timers: Sequence[str] = ()
+    """The IDs of timers that the board fires for the player, because delaying their messages has the same effect."""
     without_plug: Sequence[str] = ()
     """The nodes whose cards get no plug, because crashing them would only distract. No win or medal may need it."""
     without_timers: Sequence[str] = ()

@@ -58,7 +58,7 @@ class Painter:
         texts |= {"boast": display.boast, "lastWord": display.last_word}
         layout = {"top": [*top], "keySentence": display.key_sentence, "scenery": display.scenery}
         layout |= {"offstage": [*display.offstage], "withoutPlug": [*display.without_plug]}
-        layout |= {"actedOut": [*display.acted_out]}
+        layout |= {"actedOut": [*display.acted_out], "automaticTimers": [*display.automatic_timers]}
         return {**texts, "experiments": experiments, **layout}
 
     def scene(self, world: World, timers: Mapping[str, Iterable[Any]]) -> Json:

@@ -10,7 +10,7 @@ from distlib.browser._board.changes.change import Change
 from distlib.browser._board.display import Entry, Happening, Label, Stake
 from distlib.browser._board.displays.story import Story
 from distlib.browser._board.displays.tickets import RIDERS, Tickets, rider
-from distlib.browser._board.tableaux.fairground import Attendant, fairground
+from distlib.browser._board.tableaux.fairground import IDLE_PEN, Attendant, fairground
 from distlib.browser._board.tableaux.pieces import Piece
 from distlib.node import World
 
@@ -50,12 +50,12 @@ class _Hotfix(Story):
 class _Reserving(_Hotfix):
     """Shows whose write the list will accept next."""
 
-    goal = "Now get Dolly listed, then erased."
+    goal = "Strand Dolly: get her listed, then erased."
 
     def status(self, name: str, world: World) -> Label:
         node: Any = world.nodes[name]
         if name == "disk":
-            return Label(f"only {node.reader.title()} may write" if node.reader else "nobody may write")
+            return Label(f"{node.reader.title()} has the pen" if node.reader else "the pen is free")
         return Label("reading" if node.seen is None else "has sent a write")
 
     def tableau(self, world: World) -> Iterable[Piece]:
@@ -69,7 +69,9 @@ class _Reserving(_Hotfix):
             )
 
         erased = sorted(riders.aboard - {*riders.names})
-        return fairground([*map(attendant, RIDERS)], riders.names, erased, "stranded" if self.harm(world) else "")
+        yield from fairground([*map(attendant, RIDERS)], riders.names, erased, "stranded" if self.harm(world) else "")
+        if not riders.reader and not self.harm(world):
+            yield IDLE_PEN
 
     def explain(self, step: Happening) -> str:
         (riders,) = step.before.of(fair.ReservedList)
@@ -82,7 +84,7 @@ class _Reserving(_Hotfix):
             return f"{clerk} is now the last reader, and so has the pen."
         if step.source != riders.reader:
             return f"Boing! {clerk} doesn’t have the pen, so the write bounces off."
-        return f"{clerk} has the pen, so this write replaces the list. The next reader will get the pen."
+        return f"{clerk} had the pen, so this write replaces the list. The pen is free again."
 
     def stake(self, world: World) -> Stake:
         (riders,) = world.of(fair.ReservedList)
@@ -138,7 +140,7 @@ class _Appending(_Hotfix):
             case fair.Add(name) if name in node.names[-1:]:
                 return f"Boing! The key is fine, but the last name on the list is already {name}."
             case fair.Add(name):
-                return f"The key is new, and the list doesn’t end with {name}. All aboard!"
+                return f"The key is new, and the list doesn’t end with {name}."
             case _ if step.is_ignored:
                 return f"{clerk} isn’t waiting for that any more."
             case fair.Key():
@@ -195,7 +197,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             star=1,
             rule="Each new name needs a newer key, and the list refuses the same name twice in a row.",
             so_far="You hand out the keys. Ann and Bob try again with every key they get, until they hear “Done!”",
-            hint="The list compares a name only with the last one. Who could get on in between?",
+            hint="The list compares a name only with the last one. Whose name could go in between?",
             why=(
                 "You held back “Done!” to force a retry, and slipped the other rider in between. The retry had a new "
                 "key, so it looked like a new request. Fencing stops stale writes, but it can’t recognize a retry."

@@ -319,7 +319,7 @@ class _BusySign(Pizza):
 _VOTE_THEN_SAVE = (
     Change(
         title="Add a health check",
-        rule="The mayor now also asks “Any crashes?” A robot that forgets its part dresses as the head on “Go!”",
+        rule="The mayor now also asks “Any crashes?” If Rusty forgets that it’s the tail, it will dress as a head.",
         so_far=("Robots still say yes before saving. Sparky is the head. Rusty must answer “Yes” and “All fine”."),
         why=(
             "The health check arrived first, so Rusty said “All fine”, and then said yes, crashed and forgot. "

@@ -238,7 +238,7 @@ def _draft(election: str, check: str) -> Draft:
         ),
         why=(
             "Any two groups of three share an honest voter, so only one item can win. Such a group is a Byzantine "
-            "quorum. Bob is left at 2–2, and a real system would now show him Ann’s three signed votes. "
+            "quorum. Bob is left at 2–2, and a real system would now show him the bike’s three signed votes. "
             "Signed dates keep old votes out."
         ),
         last_word="Mal voted twice and still came up short. I’ll sign this design.",
@@ -248,7 +248,7 @@ def _draft(election: str, check: str) -> Draft:
 
 BLUEPRINTS = {
     "a majority with a liar": Blueprint(
-        goal="Never spend a coin twice, or let one voter block all the rest.",
+        goal="Never spend a coin twice. If all but one agree, they must win.",
         premise="Each week brings a new coin and a new poll. Votes are signed, but can be late.",
         decisions=(
             Decision(

@@ -115,11 +115,6 @@ class _Designed(Tickets):
             return Label(f"Key {message.token} has expired", "bad")
         return super().message(message)
 
-    def message_from(self, source: str, message: Any) -> Label:
-        label = super().message_from(source, message)
-        is_write = isinstance(message, office.Write)
-        return label._replace(detail=f"key {message.token}, {RIDERS[source]}’s ticket") if is_write else label
-
     def status(self, name: str, world: World) -> Label:
         if name in RIDERS and self._are_both_counted(world):
             return Label("rider listed", "good")
@@ -218,11 +213,11 @@ def _story(fence: str, repeat: str) -> dict[str, Any]:
             Move("deliver lock>ann Granted", "She starts over by reading the list."),
             Move("deliver ann>disk Read", "It answers “Dolly”."),
             Move("deliver disk>ann Count", "Ann adds Rex after Dolly."),
-            Move("deliver ann>disk Write(token 3", "Rex’s ticket is still unused, so the list accepts him."),
+            Move("deliver ann>disk Write(token 3", "Rex isn’t listed yet, so the list accepts him."),
         ),
         "why": (
             "The list notes Bob’s fencing token as soon as he reads, so no older key can slip a write in. "
-            "A retry may have a new key, but it has the same ticket (a request ID), so nobody is listed twice."
+            "A retry may have a new key, but the rider’s name acts as a request ID, so nobody is listed twice."
         ),
         "last_word": "Fencing on reads as well as writes. I did supply half of that.",
     }
@@ -258,7 +253,7 @@ _LATE_WRITE = (
 )
 _REPEATS = (
     Option("token", "Accept each key once", "The list ignores a second write with the same key.", "lock"),
-    Option("job", "Accept each ticket once", "Each rider has one ticket, which is sent with the write.", "ticket"),
+    Option("job", "Accept each rider once", "The list ignores a second write for the same rider.", "ticket"),
 )
 _RETRY = (
     Panel("ann/happy dog-face", "Ann puts Rex on the list."),

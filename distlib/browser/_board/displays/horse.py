@@ -143,7 +143,7 @@ class Horse(Story):
         if name not in ROBOTS or name in self.without_plug or TRANSFER not in (saved or {}):
             return ""
         state, amount = saved[TRANSFER]
-        return "pulled out" if state == tpc.ABORTED else f"I’m the {part(amount)}"
+        return "has quit" if state == tpc.ABORTED else f"I’m the {part(amount)}"
 
     def message(self, message: Any) -> Label:
         match message:

@@ -115,7 +115,7 @@ TAKEAWAYS = {
         "Fencing tokens",
         "A key that expires is a lease, and its number is a fencing token. The booth is a lock service, and the list "
         "is storage. Once storage has seen a token, even in a read, it must reject all older ones. A retry may "
-        "have a new token, so each request also needs its own ID, like a rider’s ticket.",
+        "have a new token, so each request also needs its own ID, like a rider’s name.",
         farewell="My office key has stopped working. I see that yours has a higher number.",
     ),
     "a promise in memory": Takeaway(

@@ -77,7 +77,7 @@ class Tickets(Story):
         if name == "disk" and node.newest > 1:
             return Label("refuses key 1" if node.newest == _SECOND_KEY else "refuses older keys")
         if name == "disk":
-            return Label("written with key 1" if node.written else "")
+            return Label("accepts key 1 or newer")
         if self.is_erased(name, world):
             return Label(f"can’t find {RIDERS[name]}", "bad")
         if node.done:
@@ -212,11 +212,11 @@ class _LateWrite(Tickets):
 
     title = "A lock with fencing tokens"
     story = (
-        "Ann must add Rex to the Ferris wheel’s rider list, and Bob must add Dolly. Listed riders go aboard, and "
-        "erased ones get left there. Ann and Bob take turns with numbered keys, but the list can’t see a key expire. "
-        "Once the list accepts a write with key 2, it refuses key 1."
+        "Rex the dog and Dolly are on the Ferris wheel. At closing time, staff bring down only the riders on their list, so "
+        "Ann must add Rex, and Bob must add Dolly. They take turns, using numbered keys that expire. "
+        "The list accepts even an expired key, until somebody writes with a newer one."
     )
-    goal = "Get Rex the dog listed, then erased."
+    goal = "Strand Rex: get him listed, then erased."
     normal = "The booth lends Ann a key, and then Bob. Each reads the list, adds a name and writes it back."
     normal_moves = (
         *_routine("ann"),
@@ -225,7 +225,8 @@ class _LateWrite(Tickets):
         "deliver bob>disk Write",
     )
     prelude = _routine("ann")
-    opening = "To add a rider, borrow a key, read the list, then rewrite it. Ann’s write for Rex is in flight."
+    automatic_timers = tuple(f"{desk} {length}" for desk in RIDERS for length in range(len(RIDERS) + 1))
+    opening = "Ann has read the list and sent a new one. Bob will do the same, if he asks for a key after hers expires."
     experiments = (
         Experiment(
             "Yesterday’s key",
@@ -274,7 +275,7 @@ class _LateWrite(Tickets):
             if can_erase(other, step.after):
                 return f"No write has used a newer key, so this late one gets in. Nobody tells {other.title()}."
         if isinstance(step.subject, office.Count) and not step.is_ignored and step.subject.count < tally_of(step.after):
-            return f"That answer is stale, but {step.name.title()} believes it. Tap “Add {RIDERS[step.name]}”."
+            return f"That answer is stale, but {step.name.title()} believes it."
         return super().explain(step)
 
     def stake(self, world: World) -> Stake:
@@ -294,7 +295,7 @@ class _LateWrite(Tickets):
         second = _OTHER[self.writers(world)[0]]
         is_misled = any(("disk", second, office.Count(key, 0)) in world.in_flight for key in range(lock.token + 1))
         if second == "bob" and not is_misled:
-            return "Rex got on too early: any copy of the list that Bob reads includes him."
+            return "Rex was listed too early: any copy of the list that Bob reads includes him."
         if counter.written >= _SECOND_KEY:
             return "The list accepted a write with key 2, so it refuses key 1."
         return "The list won’t accept any more writes based on a stale read."
@@ -352,14 +353,14 @@ def _explain_desk(step: Happening) -> str:
         case office.Granted():
             return f"{clerk} starts by reading the list."
         case office.Count():
-            return f"{clerk} is hunting for a pen. Tap “Add {RIDERS[step.name]}” when you want the new list sent."
+            return f"{clerk} now has a copy of the list."
         case office.Written():
             return f"{clerk} has finished, and hands back the key."
         case office.Refused():
             return f"{clerk} will start again with a new key, and read the list first."
         case "again":
             return f"The booth keeps no waiting list, so {clerk} sends a new request."
-    return f"{clerk}’s write will replace the whole list, whatever is on it by then."
+    return f"{clerk} adds {RIDERS[step.name]} to that copy and sends it back. It will replace the whole list."
 
 
 def _explain_counter(step: Happening) -> str:

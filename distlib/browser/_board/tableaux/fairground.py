@@ -24,10 +24,11 @@ class Attendant(NamedTuple):
 
 
 _BALLOON, _SAUCER, _PEN = picture("balloon"), picture("flying-saucer"), picture("fountain-pen")
+IDLE_PEN = Prop(_PEN, 88, 16, 66, key="pen")
 _ON_FOOT = {"Rex": picture("dog"), "Dolly": picture("horse")}
 _SEATED = {"Rex": picture("dog-face"), "Dolly": picture("horse-face"), "Ghost": picture("ghost")}
 _CRIES = {"Rex": "Awoooo!", "Dolly": "Neigh?!", "Ghost": "Wheee!"}
-_DELIGHTS = {"Rex": "Best day ever!", "Dolly": "I’m Pegasus!"}
+_DELIGHTS = {"Rex": "I’m saved!", "Dolly": "Home for hay!"}
 _SIDES = {"Ann": -1, "Rex": -1, "Bob": 1, "Dolly": 1}
 _HUB_Y, _RADIUS = -96, 84
 _POST, _TALL = 196, 1.1
@@ -47,12 +48,12 @@ _DIGITS = (
 def fairground(
     attendants: Sequence[Attendant], listed: Sequence[str], erased: Sequence[str], ending: Ending
 ) -> Iterator[Piece]:
-    """Yield the scene. The `listed` riders are on the wheel until an ending, when an `erased` one is left behind."""
+    """Yield the scene. Both riders are on the wheel until an ending, when an `erased` one is left behind."""
     left_behind = erased[0] if ending == "stranded" else "Ghost" if ending == "haunted" else ""
-    seated = [left_behind] if left_behind else [] if ending else [*listed, *erased]
+    seated = [left_behind] if left_behind else [] if ending else [*_ON_FOOT]
     if left_behind:
         yield from _night(left_behind)
-    yield from _wheel(seated, _TURNS_TO_THE_TOP.get(left_behind, 0))
+    yield from _wheel(() if left_behind == "Dolly" else seated, _TURNS_TO_THE_TOP.get(left_behind, 0))
     yield from _rider_list(listed)
     for rider, walking in _ON_FOOT.items():
         if rider not in seated and ending != "haunted":
@@ -61,9 +62,10 @@ def fairground(
     for attendant in attendants:
         yield from _at_closing_time(attendant.name, ending, seated) if ending else _at_work(attendant, len(listed))
     if left_behind:
+        yield from _fate(left_behind)
         yield Sign(_CRIES[left_behind], -112, -170, "wait", 24, turn=-8, motion="shake", key="cry")
-    elif seated:
-        latest = seated[-1]
+    elif listed and not ending:
+        latest = (erased or listed)[-1]
         remark = "Not again!" if erased else _DELIGHTS[latest]
         yield Sign(remark, 70 * _SIDES[latest], -148, "speech", 16, motion="bounce", key="cry")
 
@@ -77,10 +79,19 @@ def _digit(value: int, colour: Colour, x: float, y: float, size: float, key: str
 
 
 def _night(left_behind: str) -> Iterator[Piece]:
-    """Yield the moon, against which a dark pony shows up. Its key tells `scenery.css` that night has fallen."""
+    """Yield the moon. Its key tells `scenery.css` that night has fallen."""
     yield Shape(disc(0, 0, 46), "purple" if left_behind == "Ghost" else "white", 0, _HUB_Y - _RADIUS - 10, key="moon")
+
+
+def _fate(left_behind: str) -> Iterator[Piece]:
+    """Yield Rex's tears, or the flying saucer that has come for Dolly."""
+    if left_behind == "Rex":
+        tears = "M-14-200q-40-26-52 56M14-200q40-26 52 56M-14-198q-24-4-28 60M14-198q24-4 28 60"
+        yield Shape(tears, "blue", width=5, is_dashed=True, motion="shake")
     if left_behind == "Dolly":
-        yield Prop(_SAUCER, 124, -146, 84, turn=12, motion="sway")
+        yield Shape("M140-190L0-168Q30-80 122-76L172-176z", "water")
+        yield Prop(_ON_FOOT["Dolly"], 66, -178, 84, key="Dolly", turn=-200, motion="sway")
+        yield Prop(_SAUCER, 146, -146, 104, turn=24, motion="sway")
 
 
 def _on_the_rim(degrees: float) -> tuple[int, int]:
@@ -139,7 +150,7 @@ def _at_work(attendant: Attendant, count: int) -> Iterator[Piece]:
     if attendant.is_refused:
         yield Sign("Boing!", 180 * side, -134, "bad", 20, turn=-8, motion="shake")
     elif attendant.belief == 0:
-        text = "Still empty!" if count else "It’s empty."
+        text = "Still blank!" if count else "A blank list."
         yield Sign(text, 182 * side, -130, "thought", 17, key=f"{name}’s belief", motion="bounce")
 
 

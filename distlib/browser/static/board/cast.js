@@ -44,6 +44,7 @@
     /* Return the sentences that describe the event of a frame, which `isChosen` if it is the player's own move. */
     narrate({ event, scene, isAftermath }, isChosen = false) {
       const fields = { node: this.name(event.node), ...(event.envelope && this.about(event.envelope)) };
+      if (event.isAutomatic) return [event.note];
       if (event.missed) return this.failedStart(event.missed);
       if (event.done !== undefined) return say("cut", fields);
       if (event.timer?.isNamed && !isChosen && event.note?.startsWith(fields.node)) return [event.note]; // it says who acted

@@ -235,7 +235,16 @@
       const matters = (cut) => cut.done > 0 && outcome.pauses && !run.isRetry(event, after);
       if (outcome.cuts.some((cut) => matters(cut) || isHinted(cut))) run.job = { event, outcome, after, done: 0 };
       else await this.commit(event, after, outcome.step);
-      return undefined;
+      return this.fireAutomaticTimer();
+    }
+
+    /* Fire a timer that leaves the player nothing to decide. Undo takes it back together with the move that set it. */
+    async fireAutomaticTimer() {
+      const { run, level } = this;
+      const move = !run.job && !this.won && level.automaticTimers?.map((id) => run.move(`timer ${id}`)).find(Boolean);
+      if (!move) return;
+      const [outcome] = move.outcomes;
+      await this.commit({ ...run.eventOf(move, outcome), isAutomatic: true }, await this.sceneAfter(outcome.step), outcome.step);
     }
 
     async commit(event, scene, step) {

@@ -300,7 +300,7 @@
     undo() {
       if (this.job) this.job = this.job.done ? { ...this.job, done: this.job.done - 1 } : null;
       else {
-        while (this.now.isAftermath || this.now.event?.isBroadcast) this.frames.pop();
+        while (this.now.isAftermath || this.now.event?.isBroadcast || this.now.event?.isAutomatic) this.frames.pop();
         if (!this.isAtStart) this.job = this.frames.pop().job;
       }
     }

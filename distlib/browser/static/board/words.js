@@ -180,7 +180,7 @@ dsBoard.WORDS = {
   wonIn: "Broken in {count} steps.",
   shortest: "You found the flaw in the fewest possible moves.",
   stars: "Stars: {count} of 3",
-  twoStarsLeft: "One star! This puzzle has two more to win.",
+  twoStarsLeft: "Your first star! This puzzle has two more to win.",
   oneStarLeft: "Two stars! There’s one more to win.",
   noStarsLeft: "Three versions broken, three stars! Now, can you build one that holds?",
   violated: "The claim “{name}” no longer holds.",
