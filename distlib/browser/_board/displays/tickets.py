@@ -212,8 +212,8 @@ class _LateWrite(Tickets):
 
     title = "A lock with fencing tokens"
     story = (
-        "Rex the dog and Dolly are on the Ferris wheel. At closing time, staff bring down only the riders on their list, so "
-        "Ann must add Rex, and Bob must add Dolly. They take turns, using numbered keys that expire. "
+        "Rex the dog and Dolly are on the Ferris wheel. At closing time, staff bring down only the riders on "
+        "their list, so Ann must add Rex, and Bob must add Dolly. They take turns, using numbered keys that expire. "
         "The list accepts even an expired key, until somebody writes with a newer one."
     )
     goal = "Strand Rex: get him listed, then erased."
