@@ -42,7 +42,7 @@ def win_in(board: Locator, steps: float) -> None:
     """Win a puzzle by keyboard, and check that its hints know a win of this length and lead to it."""
     turn_on_the_hints(board)
     moves = "one move" if steps == 1 else f"{steps:g} moves"
-    expect(board.locator(".db-remark")).to_contain_text(f"You can expose the flaw in {moves}")
+    expect(board.locator(".db-remark")).to_contain_text(f"The flaw is {moves} away")
     assert follow_the_hints(board) == SHORTEST
 
 
