@@ -212,3 +212,10 @@ def test_bob_writes_as_soon_as_he_has_read_and_one_undo_takes_back_both(page):
     expect(board.locator("[data-do^='deliver bob>disk Write']")).to_be_visible()
     press(board, "undo")
     expect(board.locator("[data-do^='deliver disk>bob']")).to_be_visible()
+
+
+def test_a_card_takes_its_mood_from_the_character_and_not_from_a_figurine(page):
+    board = open_on_a_phone(page, "a majority with a liar")
+    expect(board.get_by_role("group", name="Ann", exact=True).locator(".db-face")).to_have_attribute(
+        "data-mood", "calm"
+    )

@@ -63,12 +63,12 @@ class _Reserving(_Hotfix):
 
         def attendant(name: str) -> Attendant:
             desk: Any = world.nodes[name]
-            belief = None if desk.seen is None or desk.rider in riders.aboard else len(desk.seen)
+            belief = None if desk.seen is None or desk.rider in riders.ever_listed else len(desk.seen)
             return Attendant(
                 name.title(), belief=belief, is_refused=riders.refused == name, has_pen=riders.reader == name
             )
 
-        erased = sorted(riders.aboard - {*riders.names})
+        erased = sorted(riders.ever_listed - {*riders.names})
         yield from fairground([*map(attendant, RIDERS)], riders.names, erased, "stranded" if self.harm(world) else "")
         if not riders.reader and not self.harm(world):
             yield IDLE_PEN
@@ -90,7 +90,7 @@ class _Reserving(_Hotfix):
         (riders,) = world.of(fair.ReservedList)
         if self.harm(world):
             return Stake("Dolly was listed, then erased.", "bad")
-        if riders.aboard - {*riders.names}:
+        if riders.ever_listed - {*riders.names}:
             return Stake("Poor Rex, erased again! Now do that to Dolly.", "wait")
         is_listed = "Dolly" in riders.names
         return Stake("Dolly is listed, and enjoying the view." if is_listed else "Dolly isn’t listed yet.", "wait")

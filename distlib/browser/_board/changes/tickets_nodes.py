@@ -60,7 +60,7 @@ class ReservedList(RiderList):
     """A list that accepts one write from the desk that read it last."""
 
     reader: str = ""
-    aboard: frozenset[str] = frozenset()  # every rider who has ever been listed
+    ever_listed: frozenset[str] = frozenset()
 
     def on_read(self, desk: str) -> Step[Self]:
         return replace(self, reader=desk, refused=""), (Send(desk, Names(self.names)),)
@@ -68,7 +68,7 @@ class ReservedList(RiderList):
     def on_names(self, desk: str, names: tuple[str, ...]) -> Step[Self]:
         if desk != self.reader:
             return replace(self, refused=desk), ()
-        return replace(self, names=names, reader="", refused="", aboard=self.aboard | {*names}), ()
+        return replace(self, names=names, reader="", refused="", ever_listed=self.ever_listed | {*names}), ()
 
 
 @dataclass(frozen=True)
@@ -137,7 +137,7 @@ class Booth(Node[Message, None]):
 def dolly_stays_listed(world: World) -> bool:
     """Once Dolly has been listed, she remains on the list."""
     (riders,) = world.of(ReservedList)
-    return "Dolly" in riders.names or "Dolly" not in riders.aboard
+    return "Dolly" in riders.names or "Dolly" not in riders.ever_listed
 
 
 def nobody_is_listed_twice(world: World) -> bool:

@@ -248,7 +248,7 @@ def _draft(election: str, check: str) -> Draft:
 
 BLUEPRINTS = {
     "a majority with a liar": Blueprint(
-        goal="Never spend a coin twice. If all but one agree, they must win.",
+        goal="Never spend a coin twice. One objector mustn’t block a purchase.",
         premise="Each week brings a new coin and a new poll. Votes are signed, but can be late.",
         decisions=(
             Decision(

@@ -12,7 +12,7 @@ from typing import Any, ClassVar
 from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Stake
 from distlib.browser._board.displays.story import Story
 from distlib.browser._board.displays.tickets_state import (
-    aboard,
+    accepted_desks,
     answers_to,
     can_erase,
     has_expired,
@@ -176,7 +176,7 @@ class Tickets(Story):
     def stake(self, world: World) -> Stake:
         if not office.nothing_lost(world):
             return Stake(f"{RIDERS[_OTHER[self.writers(world)[-1]]]} was listed, then erased.", "bad")
-        if tally_of(world) > aboard(world):
+        if tally_of(world) > accepted_desks(world):
             return Stake("One rider was listed twice, but nobody was erased.", "wait")
         if tally_of(world) == len(_OTHER):
             return Stake("Rex and Dolly are listed, and will get home tonight.")
@@ -226,7 +226,7 @@ class _LateWrite(Tickets):
     )
     prelude = _routine("ann")
     automatic_timers = tuple(f"{desk} {length}" for desk in RIDERS for length in range(len(RIDERS) + 1))
-    opening = "Ann has read the list and sent a new one. Bob will do the same, if he asks for a key after hers expires."
+    opening = "Each write replaces the whole list, and Ann’s is in flight. Bob can get a key once hers has expired."
     experiments = (
         Experiment(
             "Yesterday’s key",
@@ -360,7 +360,7 @@ def _explain_desk(step: Happening) -> str:
             return f"{clerk} will start again with a new key, and read the list first."
         case "again":
             return f"The booth keeps no waiting list, so {clerk} sends a new request."
-    return f"{clerk} adds {RIDERS[step.name]} to that copy and sends it back. It will replace the whole list."
+    return f"{clerk} adds {RIDERS[step.name]} to the reply and sends it back. It will replace the whole list."
 
 
 def _explain_counter(step: Happening) -> str:

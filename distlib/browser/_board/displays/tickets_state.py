@@ -17,8 +17,8 @@ def tally_of(world: World) -> int:
     return int(counter.count)
 
 
-def aboard(world: World) -> int:
-    """Return the number of riders on the wheel. A rider gets on when the counter accepts their desk's write."""
+def accepted_desks(world: World) -> int:
+    """Return the number of desks whose writes the counter has accepted."""
     return len({desk for _, desk, message in world.in_flight if isinstance(message, office.Written)})
 
 

@@ -45,8 +45,11 @@
     return least(gaps, (gap) => gap.top - gap.bottom);
   };
 
-  /* Return a character's mood in a tableau, so that the same face can be shown everywhere. */
-  dsBoard.moodIn = (tableau, who) => tableau?.find(({ portrait, is_faint: isFaint }) => portrait === who && !isFaint)?.mood;
+  /* Return a character's mood in a tableau, so that the same face can be shown everywhere. Smaller likenesses don't count. */
+  dsBoard.moodIn = (tableau, who) => {
+    const likenesses = tableau?.filter(({ portrait, is_faint: isFaint }) => who && portrait === who && !isFaint) ?? [];
+    return likenesses.sort((one, other) => other.scale - one.scale)[0]?.mood;
+  };
 
   dsBoard.Tableau = class {
     static BAND_PIXELS = 135; // the clear band that a tableau needs
