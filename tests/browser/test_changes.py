@@ -13,6 +13,7 @@ from distlib.browser._board.changes.puzzles import CHANGES
 from distlib.browser._board.designs.puzzles import BLUEPRINTS
 from distlib.browser._board.displays.reactions import headlines, with_reactions
 from distlib.browser._board.displays.takeaways import TAKEAWAYS
+from distlib.browser._board.scene import translated
 from distlib.browser.game import Ahead
 from distlib.puzzles import PUZZLES
 
@@ -49,6 +50,10 @@ def levels(name):
 def test_every_puzzle_has_two_changes_and_a_blueprint():
     assert {*CHANGES} == {*BLUEPRINTS} - {"cover-hasty"} == {*[*PUZZLES][1:]}
     assert {*map(len, CHANGES.values())} == {2}
+
+
+def test_every_part_of_a_takeaway_is_translated():
+    assert {*translated(TAKEAWAYS["one yes"]._asdict(), lambda text: "译文").values()} == {"译文"}
 
 
 def test_every_puzzle_has_a_takeaway():

@@ -20,7 +20,7 @@ Json: TypeAlias = dict[str, Any]
 
 PROSE = {"title", "story", "goal", "normal", "hint", "why", "name", "text", "detail", "note", "harm", "label"}
 PROSE |= {"caption", "value", "disk", "tag", "figure", "triumph", "finding", "offer", "prompt", "boast", "lastWord"}
-PROSE |= {"role", "rule", "onLoss"}
+PROSE |= {"role", "rule", "onLoss", "farewell"}
 """The keys whose values a reader sees, and which a translated edition therefore translates."""
 _LISTS = (list, tuple)
 
