@@ -90,7 +90,7 @@ def _fate(left_behind: str) -> Iterator[Piece]:
         yield Shape(tears, "blue", width=5, is_dashed=True, motion="shake")
     if left_behind == "Dolly":
         yield Shape("M140-190L0-168Q30-80 122-76L172-176z", "water")
-        yield Prop(_ON_FOOT["Dolly"], 66, -178, 84, key="Dolly", turn=-200, motion="sway")
+        yield Prop(_ON_FOOT["Dolly"], 66, -170, 84, key="Dolly", turn=-200, motion="sway")
         yield Prop(_SAUCER, 146, -146, 104, turn=24, motion="sway")
 
 
