@@ -81,12 +81,16 @@ ANN_GETS_A_KEY = ("timer lock ann", "deliver lock>ann")
 
 
 def test_the_growing_list_refuses_a_duplicate_even_after_another_name():
-    assert "needs a newer one" in third_round(REX_GETS_ON, *DOLLY_GETS_ON, REX_GETS_ON)[0]
+    note, win = third_round(REX_GETS_ON, *DOLLY_GETS_ON, REX_GETS_ON)
+    assert "needs a newer one" in note
+    assert not win
 
 
 def test_a_retry_lists_rex_twice_only_if_dolly_gets_on_in_between():
     retry = "deliver ann>disk Add(rider Rex, token {}"
-    assert "already Rex" in third_round(REX_GETS_ON, *ANN_GETS_A_KEY, retry.format(2))[0]
+    note, win = third_round(REX_GETS_ON, *ANN_GETS_A_KEY, retry.format(2))
+    assert "already Rex" in note
+    assert not win
     assert third_round(REX_GETS_ON, *DOLLY_GETS_ON, *ANN_GETS_A_KEY, retry.format(3))[1]
 
 
