@@ -158,7 +158,7 @@ class _Appending(_Hotfix):
     def dead_end(self, world: World) -> str:
         if any(desk.is_done for desk in world.of(fair.AppendingDesk)):
             return "Nobody retries after hearing “Done!”, and you need a retry."
-        return "The remaining keys can’t put another name between two of the same."
+        return "There aren’t enough keys left to list a rider twice."
 
     def harm(self, world: World) -> str:
         return "" if fair.nobody_is_listed_twice(world) else GHOST
