@@ -10,6 +10,7 @@ next scene has a piece with the same `key`, the piece glides to its new place.
 
 from __future__ import annotations
 
+import re
 from collections import Counter
 from collections.abc import Iterable
 from dataclasses import dataclass, fields
@@ -112,6 +113,11 @@ def disc(x: float, y: float, radius: float, vertical_radius: float = 0) -> str:
     """Return the path of a circle or an ellipse that is centred on (x, y)."""
     arc = f"a{radius:g} {vertical_radius or radius:g} 0 0 1"
     return f"M{x - radius:g} {y:g}{arc} {2 * radius:g} 0{arc} {-2 * radius:g} 0z"
+
+
+def scaled(path: str, factor: float) -> str:
+    """Return a path scaled about its origin. It must not contain arcs, because their flags would be scaled too."""
+    return re.sub(r"[\d.]+", lambda number: f"{float(number[0]) * factor:g}", path)
 
 
 def as_json(pieces: Iterable[Piece]) -> list[dict[str, Any]]:

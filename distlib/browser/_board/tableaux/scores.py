@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, replace
 from functools import cache
@@ -21,6 +20,7 @@ from distlib.browser._board.tableaux.pieces import (
     Sign,
     box,
     picture,
+    scaled,
 )
 
 Doing: TypeAlias = Literal[
@@ -147,8 +147,7 @@ def _enlarged(piece: Piece, x: float) -> Piece:
         case Prop():
             return replace(moved, size=round(moved.size * _ZOOM))
         case Shape():
-            path = re.sub(r"[\d.]+", lambda number: f"{float(number[0]) * _ZOOM:g}", moved.path)
-            return replace(moved, path=path, width=round(moved.width * _ZOOM))
+            return replace(moved, path=scaled(moved.path, _ZOOM), width=round(moved.width * _ZOOM))
     return moved
 
 

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator, Sequence
 from typing import Literal, TypeAlias
 
@@ -29,6 +28,7 @@ from distlib.browser._board.tableaux.pieces import (
     box,
     disc,
     picture,
+    scaled,
 )
 
 Errand: TypeAlias = Literal["at old", "sent to old", "sent back", "at new", "saved"]
@@ -183,8 +183,7 @@ def _tank(x: float, width: float = 84) -> Iterator[Piece]:
 def _guppy(x: float, y: float, scale: float = 1, turn: float = 0) -> Iterator[Piece]:
     """Yield an open-mouthed fish that faces right and is centred on (x, y)."""
     for part, colour, path in _GUPPY:
-        scaled = re.sub(r"[\d.]+", lambda number: f"{float(number[0]) * scale:g}", path)
-        yield Shape(scaled, colour, x, y, turn=turn, key=f"guppy’s {part}")
+        yield Shape(scaled(path, scale), colour, x, y, turn=turn, key=f"guppy’s {part}")
     yield Shape(disc(14 * scale, -6 * scale, 5.5 * scale), "white", x, y, turn=turn, key="guppy’s eye")
     yield Shape(disc(15.5 * scale, -6 * scale, 2.8 * scale), "black", x, y, turn=turn, key="guppy’s pupil")
 

@@ -71,6 +71,10 @@
     line("deep", 2.5, disc(-22, -15, 15), disc(22, -15, 15)), line("red", 3, "M-22-15l13-22h25l-18 22zM-2-15l-9-28h-5M22-15l-8-31h8"));
   const boat = (x, y, size, paint) => at(x, y, size,
     fill("pale", "M2-16v-92q38 42 46 92z"), fill(paint, "M-3-16v-76l-36 76z"), fill("deep", "M-46-11h100l-16 17h-72z"), line("pale", 2, "M-34 14h66M-16 23h34"));
+  const tent = (x, size) => at(x, 6, size,
+    fill("pale", box(-88, 0, 176, 72), "M-100-70Q-30-104 0-156Q30-104 100-70z"), line("deep", 2, "M0-156v-26"), fill("gold", "M0-184l26 8l-26 8z"),
+    fill("red", times(4, (i) => box(i * 50.3 - 88, 0, 25, 70)), "M-100-70Q-30-104 0-156Q-18-104-60-70zM-20-70L0-156L20-70zM60-70Q18-104 0-156Q30-104 100-70z"),
+    line("gold", 6, "M-100-70h200"), fill("lit", "M-26 0q20-24 26-58q6 34 26 58z"));
   const coaster = (x) => 75 * Math.cos(x / 74) - 105;
   const cactus = (x, y, size) => at(x, y, size, line("green", 15, "M0 0v-84"), line("green", 10, "M0-30q-23 2-23-16v-16M0-44q22 2 22-14v-14"));
   const sheep = (x, y) => at(x, y, 1, line("deep", 2, "M-5 0v9M5 0v9"), fill("pale", disc(0, 0, 11, 7)), fill("deep", disc(11, -3, 4, 3)));
@@ -224,10 +228,7 @@
         fill("lit", disc(0, 0, 10), times(12, (i) => disc(...spoke(i / 12, 108), 6))))),
       fill("ground", below(0)), fill("sand", disc(0, 34, 290, 32), "M-50 50h100l190 500h-480z"),
       motley(times(90, (i) => disc(noise(i) * 1000 - 500, 70 + noise(i + 40) * 240, 4, 2.5))),
-      [[135, 1], [325, 0.9], [-325, 0.9]].map(([x, size]) => (size < 1 ? Array : standIn)(at(x, 6, size,
-        fill("pale", box(-88, 0, 176, 72), "M-100-70Q-30-104 0-156Q30-104 100-70z"), line("deep", 2, "M0-156v-26"), fill("gold", "M0-184l26 8l-26 8z"),
-        fill("red", times(4, (i) => box(i * 50.3 - 88, 0, 25, 70)), "M-100-70Q-30-104 0-156Q-18-104-60-70zM-20-70L0-156L20-70zM60-70Q18-104 0-156Q30-104 100-70z"),
-        line("gold", 6, "M-100-70h200"), fill("lit", "M-26 0q20-24 26-58q6 34 26 58z")))),
+      standIn(tent(135, 1)), tent(325, 0.9), tent(-325, 0.9),
     ],
     circus: () => [
       fill("red", across(130, (x) => `M0-700L${x * 1.5 - 48}-90h96z`)), fill("near", below(-104)), bunting(-272),
