@@ -28,7 +28,9 @@ class Looks:
         self._named = type("Named", (Named,), {"__slots__": (), "__init__": dict.__init__, "_looks": self})
         self._message_readers: set[str] = set()
         self._disk_readers: set[str] = set()
-        self._history_reads = self._disk_reads = 0
+        self._history_reads = 0
+        self._requests: set[Any] = set()
+        """The fields that the views have unpacked, and the classes passed to `View.of`. `ClaimCache` resets it."""
         self.asking = ""
         """The name of the claim that is being evaluated."""
         self.in_vain: dict[Any, str] = {}
@@ -123,6 +125,7 @@ class _Part:
         self._name = name
 
     def __get__(self, world: View, owner: type) -> Any:
+        world._space.looks._requests.add(self._name)
         part = world.__dict__[self._name] = self._make(world._space, world._state)
         return part
 
@@ -139,7 +142,6 @@ def _in_flight(space: _Space, state: int) -> Any:
 
 def _saved(space: _Space, state: int) -> Any:
     """Return the durable values, and record that a claim has read them."""
-    space.looks._disk_reads += 1
     space.looks._disk_readers.add(space.looks.asking)
     return space.saved(state)
 
@@ -175,6 +177,7 @@ class View(World):
         if self._space is None:
             return super().of(kind)
         found: list[NodeT] = self._space.nodes_of(kind, self._state)
+        self._space.looks._requests.add(kind)
         if not found:
             self._space.looks.miss(kind)
         return found

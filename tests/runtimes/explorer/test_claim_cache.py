@@ -1,63 +1,76 @@
-"""A claim's cached result is reused only in states that agree on everything that the claim read."""
+"""A claim's cached result is reused only in states that would give the claim the same objects."""
 
-from dataclasses import asdict, dataclass, replace
-from functools import cached_property
+import shutil
+import subprocess
+from dataclasses import dataclass, replace
 
 import pytest
 
+import make
 from distlib import explore
-from distlib.node import Node, Save, Send, SetTimer
-from distlib.runtimes.explorer import _claim_cache
+from distlib.node import Node, Send, SetTimer
+from tests.repository import ROOT
+from tests.runtimes.explorer.random_claims import NODES, Replica, Writer, disagreements
+
+NEWEST, *_, OLDEST = make.PYTHONS.split()
 
 
 @dataclass(frozen=True)
-class Walker(Node):
-    x: int = 0
-    y: int = 0
-
-    @cached_property
-    def height(self):
-        return self.y
+class Worker(Node):
+    done: int = 0
 
     def on_start(self, saved):
-        return self, (SetTimer("x", (0, 1)), SetTimer("y", (0, 1)))
+        return self, (SetTimer("work", (1, 2)),)
 
     def on_timer(self, name):
-        if getattr(self, name) == 4:
-            return self, (Save(name), Send("a", name)) if self.x + self.y == 8 else ()
-        return replace(self, **{name: getattr(self, name) + 1}), (SetTimer(name, (0, 1)),)
+        following = SetTimer("work", (1, 2)) if self.done < 6 else Send("client", "done")
+        return replace(self, done=self.done + 1), (following,)
 
-    def on_message(self, source, message):
+
+@dataclass(frozen=True)
+class Client(Node):
+    heard: frozenset = frozenset()
+
+    def on_start(self, saved):
         return self, ()
 
+    def on_message(self, source, message):
+        node = replace(self, heard=self.heard | {source})
+        return node, ((Send("a", 1), Send("b", 1)) if len(node.heard) == 3 else ())
 
-NODES = {"a": Walker(), "b": Walker()}
-LATE_READS = {
-    "a field": lambda world: world.nodes["a"].x == 4 and world.nodes["b"].y == 3,
-    "after a type test": lambda world: (
-        sum(n.x == 4 and n.y == 3 for n in world.nodes.values() if type(n) is Walker) > 1
-    ),
-    "equality": lambda world: world.nodes["a"].x == 4 and world.nodes["b"] == Walker(2, 3),
-    "vars": lambda world: world.nodes["a"].x == 4 and vars(world.nodes["b"])["y"] == 3,
-    "asdict": lambda world: world.nodes["a"].x == 4 and asdict(world.nodes["b"])["y"] == 3,
-    "a cached property": lambda world: world.nodes["a"].x == 4 and world.nodes["b"].height == 3,
-    "a disk": lambda world: world.nodes["a"].x == 4 and world.saved["b"] == "y",
-    "the network": lambda world: world.nodes["a"].x == 4 and len(world.in_flight) == 3,
+
+ALL_EQUAL = {
+    "slices": lambda world: world.of(Replica)[1:] == world.of(Replica)[:-1],
+    "count": lambda world: world.of(Replica).count(world.nodes["a"]) == 2,
+    "==": lambda world: world.nodes["a"] == world.nodes["b"],
 }
 
 
-@pytest.mark.parametrize("name", LATE_READS)
-def test_a_claim_that_reads_more_later_gets_the_same_counterexample(name, monkeypatch):
-    always = {name: lambda world: not LATE_READS[name](world)}
-    monkeypatch.setattr(_claim_cache, "WARM_UP", 1)
-    cached = explore(NODES, always=always).violations[name]
-    monkeypatch.setattr(_claim_cache, "WARM_UP", 10**9)
-    assert cached == explore(NODES, always=always).violations[name]
-    assert "__getattribute__" not in vars(Walker)
+@pytest.mark.parametrize("idiom", ALL_EQUAL)
+def test_replicas_that_start_as_one_object_are_seen_to_differ_late_in_a_run(idiom):
+    nodes = {**dict.fromkeys("ab", Replica()), **dict.fromkeys(("w1", "w2", "w3"), Worker()), "client": Client()}
+    found = explore(nodes, always={"all equal": ALL_EQUAL[idiom]})
+    assert found.violations["all equal"][-1].time_seconds == 25
 
 
-def test_a_claim_is_evaluated_once_for_each_combination_of_the_fields_that_it_reads(monkeypatch):
-    monkeypatch.setattr(_claim_cache, "WARM_UP", 1)
+@pytest.mark.parametrize("seed", range(6))
+def test_the_cache_agrees_with_a_direct_evaluation_of_random_claims_in_every_state(seed):
+    assert disagreements(seed, 20) == []
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("version", [OLDEST, NEWEST])
+def test_the_cache_agrees_under_the_oldest_and_the_newest_python(version):
+    python = shutil.which(f"python{version}")
+    if python is None:
+        pytest.skip(f"there is no python{version} on the PATH")
+    command = [python, "-m", "tests.runtimes.explorer.random_claims"]
+    done = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=False)
+    assert done.returncode == 0, done.stderr
+
+
+def test_a_claim_is_evaluated_once_for_each_state_of_the_nodes_that_it_asks_for():
     calls = []
-    found = explore(NODES, always={"x": lambda world: not calls.append([node.x for node in world.of(Walker)])})
-    assert len(calls) == 25 < found.states
+    found = explore(NODES, always={"writes": lambda world: not calls.append(world.of(Writer)[0].writes)})
+    assert calls == [0, 1, 2]
+    assert found.states > len(calls)
