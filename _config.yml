@@ -21,6 +21,7 @@ sphinx:
   local_extensions:
     api_pages: book/_ext
     bets: book/_ext
+    book.game: . # not an extension: this puts the repository on the path, for the extensions that import it
     chapters: book/_ext
     figure_style: book/_ext
     ledger: book/_ext

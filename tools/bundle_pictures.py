@@ -10,9 +10,9 @@ import hashlib
 import json
 from pathlib import Path
 
-from distlib.browser._board.designs.puzzles import BLUEPRINTS
-from distlib.browser._board.displays.cartoons import props_in
-from distlib.browser._board.tableaux.pieces import PICTURES
+from book.game import games
+from book.game.cartoons import props_in
+from book.game.pieces import PICTURES
 from tools import _npm
 
 PACKAGE = {
@@ -30,7 +30,11 @@ def _tail(horse: str) -> str:
 
 def _needed() -> set[str]:
     """Return the pictures that the comic strips and tableaux need. The board draws the snapshot itself."""
-    decisions = [decision for blueprint in BLUEPRINTS.values() for decision in blueprint.decisions]
+    for name in games.NAMES:  # A tableau declares its pictures when it is imported.
+        games.display(name)
+        games.changes(name)
+    blueprints = filter(None, map(games.blueprint, games.NAMES))
+    decisions = [decision for blueprint in blueprints for decision in blueprint.decisions]
     scenes = [panel.picture for decision in decisions for panel in decision.situation]
     props = {prop["picture"] for scene in scenes for prop in props_in(scene) if "picture" in prop}
     return (props | PICTURES) - {"snapshot"}

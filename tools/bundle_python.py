@@ -28,6 +28,7 @@ from zipfile import ZIP_DEFLATED, ZipFile, ZipInfo
 from playwright._impl._driver import compute_driver_executable
 
 from book._ext.page_scripts import draws_a_run
+from book.game import in_pages
 from distlib.browser.cells import MISSING
 from tools.bundle_editor import fetch_editor
 from tools.bundle_pictures import fetch_pictures
@@ -148,8 +149,9 @@ def is_live(cell: dict[str, Any]) -> bool:
 
 
 def pack(path: Path, book: Path = ROOT, words: Mapping[str, Any] = MappingProxyType({})) -> None:
-    """Zip the package, leaving out the modules that pages don't need, and add the cells as ``cells.json``."""
+    """Zip the modules of the package and of the game that pages need, and add the cells as ``cells.json``."""
     files = sorted(file for file in (ROOT / "distlib").rglob("*") if file.suffix in {".py", ".css"})
+    files += in_pages.modules()
     left_out = tuple(f"{name.replace('.', '/')}{end}" for name in MISSING for end in (".py", "/"))
     with ZipFile(path, "w") as archive:
         # One chapter uses the licence as input for a word count.

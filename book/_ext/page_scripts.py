@@ -22,8 +22,9 @@ from docutils.parsers.rst import directives
 from sphinx.application import Sphinx
 from sphinx.util.docutils import SphinxDirective
 
-from distlib.browser._board import cover, games, standalone
-from distlib.browser._board.cell_to_board import PUZZLE
+from book.game import assets, games
+from book.game.cell_to_board import PUZZLE
+from book.game.puzzles import COVER
 from distlib.browser._board.scene import Json, pack, translated
 from distlib.browser.translation import _UNTRANSLATED, Words
 
@@ -40,7 +41,6 @@ SCRIPTS = (
 
 
 DRAWN_CLASS = "draws_a_run"
-STATIC = "distlib/browser/static"
 
 
 def draws_a_run(source: str, shown: str) -> bool:
@@ -69,7 +69,7 @@ class Live(SphinxDirective):
                 cell += nodes.container("", nodes.literal_block(text, text, language=language), classes=[place])
         named = PUZZLE.search(code)
         if "cover" in cell["classes"]:
-            cell["boards"] = [*cover.DISPLAYS]
+            cell["boards"] = [*COVER]
         elif "puzzle" in self.options:
             cell["classes"].append("puzzle")
             cell["boards"] = [self.options["puzzle"]]
@@ -123,16 +123,16 @@ def write_board(app: Sphinx, page: str, name: str) -> None:
 
 def add_board(app: Sphinx) -> None:
     """Add the board's scripts and styles to the page that is being written."""
-    for script in standalone.SCRIPTS:
+    for script in assets.SCRIPTS:
         app.add_js_file(f"board/{script}.js", priority=890, loading_method="defer")
-    for sheet in standalone.STYLES:
+    for sheet in assets.STYLES:
         app.add_css_file(f"board/{sheet}.css", priority=890)
 
 
 def add_static_files(app: Sphinx, config: Any) -> None:
-    """Publish the board's files, which belong to the package. A translated edition has its own copies."""
-    own = Path(app.srcdir, STATIC)
-    config.html_static_path = [*config.html_static_path, *([str(own)] if own.exists() else [])]
+    """Publish the board's files. A translated edition has its own copies."""
+    folders = (Path(app.srcdir, folder) for folder in assets.FOLDERS)
+    config.html_static_path = [*config.html_static_path, *(str(folder) for folder in folders if folder.exists())]
 
 
 def mark_drawn_runs(app: Sphinx, doctree: nodes.document) -> None:

@@ -1,6 +1,6 @@
 """Open a section of each chapter with a replay of its protocol on the board.
 
-The runs are listed in `distlib.browser._board.replays` and computed here, so a page needs no Python to play them.
+The runs are listed in `book.game.replays` and computed here, so a page needs no Python to play them.
 Each film is written as a script, which `replay.js` loads when the reader scrolls near it, even if the page was opened
 as a file.
 """
@@ -16,7 +16,7 @@ from page_scripts import add_board, file_name, in_its_language
 from sphinx.application import Sphinx
 from sphinx.util import logging
 
-from distlib.browser._board.replays import REPLAYS
+from book.game.replays import REPLAYS
 from distlib.browser._board.scene import pack
 
 FOLDER = "chapters/"
@@ -34,7 +34,7 @@ def insert_replay(app: Sphinx, doctree: nodes.document, page: str) -> None:
     script, anchor = REPLAYS[chapter]
     section = next((section for section in doctree.findall(nodes.section) if anchor in section["ids"]), None)
     if section is None:
-        advice = "The replay belongs in the section #%s, which this page lacks. Update distlib/browser/_board/replays."
+        advice = "The replay belongs in the section #%s, which this page lacks. Update book/game/replays."
         logging.getLogger(__name__).warning(advice, anchor, location=page)
         return
     film, name = in_its_language(script().film(), app, page), file_name(chapter)

@@ -7,9 +7,7 @@ from functools import cache
 import pytest
 from playwright.sync_api import expect
 
-from distlib.browser._board import games
-from distlib.browser._board.designs.puzzles import BLUEPRINTS
-from distlib.browser._board.displays.takeaways import TAKEAWAYS
+from book.game import games
 from distlib.puzzles import PUZZLES
 from tests.book.playing import board_of, open_solved_puzzles, press, return_to_the_cover, ship, skip_to_the_blueprint
 from tests.book.reader import barriers
@@ -22,7 +20,7 @@ OVERFLOW = "dialog => dialog.scrollHeight - dialog.clientHeight"
 
 @cache
 def designs(name):
-    return BLUEPRINTS[name].level(games.arguments(name))["designs"]
+    return games.blueprint(name).level(games.arguments(name))["designs"]
 
 
 def covers_blueprint(page, address="/book/index.html"):
@@ -39,7 +37,7 @@ def puzzles_blueprint_on_a_phone(page, name):
 
 
 def assert_every_question_fits(board, name):
-    for place in range(len(BLUEPRINTS[name].decisions)):
+    for place in range(len(games.blueprint(name).decisions)):
         for folded in board.locator(f"[data-do='decision {place}']").all():
             folded.press("Enter")
         assert board.locator("dialog").evaluate(OVERFLOW) == 0, (name, place)
@@ -48,7 +46,7 @@ def assert_every_question_fits(board, name):
 def test_every_blueprint_can_be_failed_and_then_solved_by_keyboard_on_a_phones_screen(page):
     page.set_viewport_size(PHONE)
     open_solved_puzzles(page)
-    for name in [name for name in BLUEPRINTS if name in PUZZLES]:
+    for name in filter(games.blueprint, PUZZLES):
         board = puzzles_blueprint_on_a_phone(page, name)
         screen = board.locator("dialog")
         failing = max((each for each in designs(name) if each["verdict"] != "holds"), key=lambda each: len(each["why"]))
@@ -63,7 +61,7 @@ def test_every_blueprint_can_be_failed_and_then_solved_by_keyboard_on_a_phones_s
             board.locator("[data-do=onward]:focus" if design is failing else "[data-do=back]").press("Enter")
         assert_every_question_fits(board, name)  # each option now comes with its fate
         board.get_by_role("button", name="Finish", exact=True).press("Enter")
-        expect(board.locator(".db-takeaway")).to_contain_text(TAKEAWAYS[name].text)
+        expect(board.locator(".db-takeaway")).to_contain_text(games.takeaway(name).text)
         assert screen.evaluate(OVERFLOW) == 0, name
         board.locator("[data-do=close]").click()
 
@@ -101,7 +99,7 @@ def test_after_a_failure_the_blueprint_keeps_the_choices_and_reopens_a_wrong_one
     ship(board, keys)
     board.get_by_role("button", name="Skip to the verdict").click()
     board.get_by_role("button", name="Revise your design").click()
-    expect(board.locator(".db-query")).to_contain_text(BLUEPRINTS["cover-hasty"].decisions[wrong].question)
+    expect(board.locator(".db-query")).to_contain_text(games.blueprint("cover-hasty").decisions[wrong].question)
     expect(board.locator(f"[data-do='option {wrong} {keys[wrong]}']")).to_have_attribute("aria-pressed", "true")
     expect(board.locator(".db-folded")).to_contain_text("Change")
     expect(board.locator(".db-version")).to_contain_text("$40 vanished")
@@ -124,7 +122,7 @@ def test_the_blueprint_the_verdict_and_the_closing_screen_are_accessible(page, t
 
 def test_a_blueprint_asks_one_question_at_a_time_under_its_own_comic_strip(page):
     board = covers_blueprint(page)
-    first, second = BLUEPRINTS["cover-hasty"].decisions
+    first, second = games.blueprint("cover-hasty").decisions
     expect(board.locator(".db-panel")).to_have_text([panel.text for panel in first.situation])
     expect(board.locator(".db-option")).to_have_count(len(first.options))
     board.locator("[data-do='option 0 before']").press("Enter")

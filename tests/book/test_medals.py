@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from playwright.sync_api import expect
 
-from distlib.browser._board.displays.puzzles import DISPLAYS
+from book.game import games
 from tests.book.playing import open_solved_puzzles, press
 
 pytestmark = pytest.mark.browser
@@ -32,7 +32,7 @@ def test_medals_are_hidden_until_the_puzzle_is_solved_but_can_be_earned_before(p
 
 
 def test_a_medal_keeps_its_clue_hidden_until_the_player_asks_for_it(board):
-    experiment = DISPLAYS["a shop and its warehouse"].experiments[1]
+    experiment = games.display("a shop and its warehouse").experiments[1]
     medal = board.get_by_role("button", name=experiment.title)
     expect(medal).not_to_contain_text(experiment.text)
     medal.press("Enter")
@@ -46,7 +46,7 @@ def test_a_medal_is_awarded_with_its_finding_and_kept_after_a_reload(board):
     press(board, "timer customer", "deliver customer>shop")
     expect(board.get_by_role("group", name="Shop", exact=True)).to_contain_text("No order yet")  # until it is saved
     press(board, "all", "deliver customer>shop")
-    experiment = DISPLAYS["a shop and its warehouse"].experiments[0]
+    experiment = games.display("a shop and its warehouse").experiments[0]
     expect(board.locator(".db-result")).to_have_text(experiment.title)
     press(board, "reset")
     expect(board.locator(".db-result")).to_have_count(0)

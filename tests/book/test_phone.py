@@ -8,7 +8,7 @@ import re
 import pytest
 from playwright.sync_api import expect
 
-from distlib.browser._board.displays.puzzles import DISPLAYS
+from book.game import games
 from tests.book.playing import (
     copied_link,
     open_solved_puzzles,
@@ -136,7 +136,7 @@ def test_closing_a_puzzle_shows_its_whole_story_and_keeps_the_moves(phone, theme
     expect(board.locator(".db-envelope")).to_have_count(1)
     assert not barriers(phone)
     board.get_by_role("button", name="Close the game").click()
-    expect(board.locator(".db-story:visible")).to_have_text(DISPLAYS["one yes"].story, use_inner_text=True)
+    expect(board.locator(".db-story:visible")).to_have_text(games.display("one yes").story, use_inner_text=True)
     expect(board.get_by_role("button", name="Play")).to_be_focused()
     assert not barriers(phone)
     phone.keyboard.press("Enter")

@@ -8,11 +8,10 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Page, expect
 
+from book.game import games
+from book.game.cell_to_board import PUZZLE
 from distlib import explore
-from distlib.browser._board import games
-from distlib.browser._board.cell_to_board import PUZZLE
 from distlib.browser._board.display import Stake
-from distlib.browser._board.displays.puzzles import DISPLAYS
 from distlib.browser._board.scene import pack
 from distlib.puzzles import puzzle
 from distlib.transactions.log_based import outbox
@@ -94,9 +93,9 @@ def test_every_puzzle_can_be_solved_by_keyboard_in_as_few_steps_as_the_model_che
         board.scroll_into_view_if_needed()
         found = explore(**puzzle(name), stop_at_violation=True)
         if traces := [*found.violations.values(), *found.stuck.values()]:
-            win_in(board, traces[0][-1].time_seconds - len(DISPLAYS[name].prelude))
+            win_in(board, traces[0][-1].time_seconds - len(games.display(name).prelude))
         else:
-            headlines = [guarantee.headline for guarantee in DISPLAYS[name].guarantees if guarantee.is_broken_by]
+            headlines = [guarantee.headline for guarantee in games.display(name).guarantees if guarantee.is_broken_by]
             assert break_the_false_guarantees(board) == headlines
             board.locator("[data-do=declare]").press("Enter")
             board.locator(".db-held").wait_for()
@@ -152,7 +151,7 @@ def test_the_stake_counts_a_payment_as_soon_as_the_to_do_list_has_saved_it(page,
         return Stake("", figures=[("Paid for", str(len(orders)))])
 
     name = "a shop and its warehouse"
-    monkeypatch.setattr(DISPLAYS[name], "stake", count_orders)
+    monkeypatch.setattr(games.display(name), "stake", count_orders)
     script = f"book.levels['a-shop-and-its-warehouse'] = dsBoard.unpack({pack(next(games.levels(name)))});"
     page.route("**/boards/a-shop-and-its-warehouse.js", lambda route: route.fulfill(body=script))
     page.goto("/book/puzzles.html")
@@ -264,7 +263,7 @@ def test_a_prelude_cannot_be_undone_but_is_part_of_a_shared_run(page):
     board.scroll_into_view_if_needed()
     press(board, "deliver coordinator>p1", "undo")
     expect(board.locator("[data-do=undo]")).to_be_disabled()
-    expect(board.locator(".db-said")).to_have_text(f"So far: {DISPLAYS['a bank times out'].opening}")
+    expect(board.locator(".db-said")).to_have_text(f"So far: {games.display('a bank times out').opening}")
     expect(board.get_by_role("group", name="Dan", exact=True)).to_contain_text("said yes")
     win_by_keyboard(board)
     harm = board.locator(".db-verdict").text_content()

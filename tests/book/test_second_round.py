@@ -8,11 +8,8 @@ from copy import copy
 import pytest
 from playwright.sync_api import expect
 
+from book.game import games
 from distlib import explore
-from distlib.browser._board import games
-from distlib.browser._board.changes.puzzles import CHANGES
-from distlib.browser._board.designs.puzzles import BLUEPRINTS
-from distlib.browser._board.displays.puzzles import DISPLAYS
 from tests.book.playing import (
     board_of,
     break_the_false_guarantees,
@@ -35,7 +32,8 @@ def shortest_attack(name, change):
 
 def test_every_change_can_be_played_by_keyboard_in_as_few_steps_as_the_model_checker_needs(page):
     open_solved_puzzles(page)
-    for name, changes in CHANGES.items():
+    for name in filter(games.changes, games.NAMES):
+        changes = games.changes(name)
         board = board_of(page, name)
         board.locator("[data-do='round 2']").press("Enter")
         for change in changes:
@@ -44,7 +42,7 @@ def test_every_change_can_be_played_by_keyboard_in_as_few_steps_as_the_model_che
             expect(board.locator(".db-note")).to_contain_text(change.why)
             expect(board.locator(".db-speech")).to_contain_text(change.last_word)
             board.locator("[data-do=onward]:focus").press("Enter")
-        expect(board.locator(".db-designer")).to_contain_text(BLUEPRINTS[name].goal)
+        expect(board.locator(".db-designer")).to_contain_text(games.blueprint(name).goal)
 
 
 def test_the_second_round_stays_hidden_until_the_player_knows_whether_the_protocol_can_be_broken(page):
@@ -145,7 +143,7 @@ def test_a_run_that_a_duplicate_can_still_win_is_not_called_over(page):
 def test_a_character_keeps_its_colour_in_a_round_that_another_has_left(page):
     open_solved_puzzles(page)
     board = board_of(page, "a short log")
-    name_of = DISPLAYS["a short log"].name
+    name_of = games.display("a short log").name
     leaves, stays = (board.get_by_role("group", name=name_of(node), exact=True) for node in ("p1", "p2"))
     hue = stays.get_attribute("data-hue")
     press(board, "round 2")

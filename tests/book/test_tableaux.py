@@ -3,7 +3,7 @@
 import pytest
 from playwright.sync_api import expect
 
-from distlib.browser._board.changes.puzzles import CHANGES
+from book.game import games
 from tests.book.playing import board_of, open_solved_puzzles, press, ship, skip_to_the_blueprint, win_by_keyboard
 
 pytestmark = pytest.mark.browser
@@ -135,7 +135,7 @@ def test_the_album_shows_only_the_endings_that_the_player_reached_and_replays_th
 def test_every_puzzle_opens_on_a_phone_with_its_characters_in_sight(page):
     page.set_viewport_size(PHONE)
     page.goto("/book/puzzles.html")
-    for name in CHANGES:
+    for name in filter(games.changes, games.NAMES):
         board = board_of(page, name)
         board.locator("[data-do=enter]").click()
         board.locator("[aria-busy=false] .db-tableau:not(.db-upstaged) .db-moving > span").first.wait_for()

@@ -7,8 +7,8 @@ from dataclasses import dataclass, replace
 
 import pytest
 
+from book.game import games, precomputed
 from distlib import explore, simulate
-from distlib.browser._board import cover, games, precomputed
 from distlib.browser._board.board import Board
 from distlib.browser._board.display import Display
 from distlib.browser._board.displays.banks import Banks
@@ -61,9 +61,11 @@ def test_every_step_of_the_game_is_offered_on_the_board():
 
 def test_precomputed_distances_agree_with_the_search():
     assert (
-        precomputed.every_scene(cover.hasty(), 1000)[0]["distance"] == advice_after(cover.hasty(), "")["distance"] == 9
+        precomputed.every_scene(games.board("cover-hasty"), 1000)[0]["distance"]
+        == advice_after(games.board("cover-hasty"), "")["distance"]
+        == 9
     )
-    assert precomputed.every_scene(cover.hasty(), 100) is None
+    assert precomputed.every_scene(games.board("cover-hasty"), 100) is None
 
 
 def test_a_win_is_continued_until_the_harm_is_visible():
@@ -74,7 +76,7 @@ def test_a_win_is_continued_until_the_harm_is_visible():
 
 
 def test_a_correct_protocol_recovers_from_a_crash_until_no_node_is_waiting():
-    board = cover.careful()
+    board = games.board("cover-careful")
     assert advice_after(board, "")["verdict"] == "safe"
     run = ""
     for start in ("deliver coordinator>p1", "crash coordinator"):
@@ -175,14 +177,14 @@ def test_a_first_round_that_is_too_large_is_refused(monkeypatch):
 
 def test_precomputed_scenes_lose_the_same_goals_as_a_search_from_each_state():
     board = games.board("a page for two")
-    states = precomputed._reachable(board, 2000, board._violated)
-    lost = {state: board._lost(state) for state in states}
+    states = precomputed._reachable(board, 2000)
+    lost = {state: board.lost_goals(state) for state in states}
     assert precomputed._lost_goals(board, states) == lost
     assert len(set(lost.values())) > 1
 
 
 def test_a_board_forgets_the_envelopes_and_effects_of_a_replaced_display():
-    board, plain = cover.hasty(), cover.hasty()
+    board, plain = games.board("cover-hasty"), games.board("cover-hasty")
     before = board.scene("")
     for each in (board, plain):
         each.display = each.painter.display = Display()

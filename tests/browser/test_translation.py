@@ -8,8 +8,8 @@ from textwrap import fill
 
 import pytest
 
+from book.game import cell_to_board
 from distlib.browser import translation
-from distlib.browser._board import cell_to_board
 from distlib.browser.translation import Words, in_html, in_its_language, in_lines
 from distlib.figures.svg import number, text_width
 from distlib.planning import _pictures

@@ -7,8 +7,9 @@ from collections.abc import Iterable, Iterator
 from functools import cache
 from pathlib import Path
 
-from distlib.browser._board import changes, cover, designs, displays, games
-from distlib.browser._board.replays import REPLAYS
+from book.game import games, puzzles, stories
+from book.game.replays import REPLAYS
+from distlib.browser._board import displays
 from distlib.browser._board.scene import translated
 from distlib.browser.translation import FIELD, Pattern
 from tools.translation.segments import Finder, hints
@@ -17,8 +18,8 @@ _MOVE_KEY = re.compile(r"(deliver|lose) [\w{}]+>|timer \{[A-Z]+\}|\w+\(sender ")
 """Matches the key of a scripted move, or the message that such a key names."""
 
 
-def missing(known: Iterable[str], puzzles: Iterable[str]) -> list[str]:
-    """Return the entries that the board needs in addition to the `known` ones."""
+def missing(known: Iterable[str], names: Iterable[str]) -> list[str]:
+    """Return the entries that the board needs in addition to the `known` ones, given the puzzles' `names`."""
     finder = Finder({text: text for text in known})
     needed: list[str] = []
 
@@ -29,7 +30,7 @@ def missing(known: Iterable[str], puzzles: Iterable[str]) -> list[str]:
             needed.append(part)
 
     translated([replay.script().film() for replay in REPLAYS.values()], note)
-    for name in (*cover.DISPLAYS, *puzzles):
+    for name in (*puzzles.COVER, *names):
         for level in games.levels(name):
             translated(level, note)
     for text in _in_displays():  # An edited cell can reach states that no replay or puzzle does.
@@ -46,9 +47,8 @@ def missing(known: Iterable[str], puzzles: Iterable[str]) -> list[str]:
 
 def _in_displays() -> Iterator[str]:
     """Yield the sentences and the templates in the displays' source. Other strings there are mostly keys."""
-    packages = (displays, changes, designs)
-    modules = (path for package in packages for path in sorted(Path(*package.__path__).glob("*.py")))
-    for module in modules:
-        if module.name not in ("change.py", "script.py", "design.py"):  # Their messages are for developers.
+    packages = (displays, stories, puzzles)
+    for module in (path for package in packages for path in sorted(Path(*package.__path__).rglob("*.py"))):
+        if module.name not in ("__init__.py", "tableau.py"):  # A sign's text is found in the scenes that show it.
             texts = (text for text in hints(module) if not _MOVE_KEY.match(text))
             yield from (text for text in texts if re.match("[A-Z]", text) or FIELD.search(text))

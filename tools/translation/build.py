@@ -110,7 +110,7 @@ def write_sources() -> None:
     write("book/_static/edition.css", (CATALOGUES / "edition.css").read_text(encoding="utf-8"))
     config, toc = (in_settings(yaml.safe_load(text_of(name)), site.get) for name in SETTINGS)
     mark_english_pages(toc, site)
-    config["sphinx"]["local_extensions"]["translated"] = "book/_ext"
+    config["sphinx"]["local_extensions"] |= {"translated": "book/_ext", "book.game": str(ROOT)}
     settings = config["sphinx"]["config"]
     settings["extensions"].append("translated")
     settings["html_css_files"].append("edition.css")
@@ -208,6 +208,7 @@ def make_pages() -> None:
     made = PAGES / ".made"
     sources = [path for path in SOURCES.rglob("*.*") if not {"__pycache__", "said"} & set(path.parts)]
     sources += [SOURCES / "said" / "replays.json", *(ROOT / "distlib").rglob("*.py")]  # These make the boards.
+    sources += (ROOT / "book/game").rglob("*.py")
     if is_newer(made, sources):
         return
     if not is_newer(made, (path for path in sources if path.suffix not in (".md", ".ipynb"))):

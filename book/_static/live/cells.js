@@ -71,7 +71,7 @@ book.cells = (() => {
     };
     const run = () => respond(answer, showOutput);
     const showBoard = async (code) => {
-      const level = JSON.parse(await ask("_board.cell_to_board.ask", code, "level", "", isDrawn));
+      const level = JSON.parse(await ask("book.game.cell_to_board.ask", code, "level", "", isDrawn));
       if (level.error) {
         await showOutput(code); // running the cell reports an error in full
         if (!wrongLine(answer)) say(level.error);

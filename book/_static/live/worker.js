@@ -50,10 +50,10 @@ async function start(files) {
 
 onmessage = async ({ data, ports: [page] }) => {
   let python;
-  /* Call a function in distlib.browser.cells, or in a sibling module if the name is qualified: "figure_to_game.play". */
+  /* Call a function in distlib.browser.cells, or in any module if the name is qualified: "book.game.cell_to_board.ask". */
   const call = (name, values) => {
-    const [, module = "cells", said] = name.match(/^(?:(.+)\.)?(\w+)$/);
-    return python.pyimport(`distlib.browser.${module}`)[said](...values);
+    const [, module = "distlib.browser.cells", said] = name.match(/^(?:(.+)\.)?(\w+)$/);
+    return python.pyimport(module)[said](...values);
   };
   // Pyodide recognizes an iPad, which claims to be a Mac, by its touch screen. Only the page can see that property.
   navigator.maxTouchPoints = data.touchPoints;

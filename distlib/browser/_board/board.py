@@ -23,12 +23,13 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from functools import cache
 from inspect import getdoc
-from itertools import pairwise
+from itertools import pairwise, takewhile
 from typing import Any, TypeAlias, TypeVar
 
 from distlib.browser._board.display import Display, Happening
 from distlib.browser._board.recovery import Recovery
 from distlib.browser._board.scene import Json, Painter
+from distlib.browser._board.walk import Walk
 from distlib.browser.game import MOST_STATES_AT_ONCE, Ahead, Game, Step, WithoutFaults, _say_boot
 from distlib.figures.wording import words
 from distlib.node import CancelTimer, Choose, Node, ReadClock, SetTimer, World
@@ -52,7 +53,7 @@ class Board(Game):
     def __init__(self, nodes: Mapping[str, Node[Any, Any]], display: Display | None = None, **options: Any) -> None:
         self.display = display or Display()
         super().__init__(self.display.with_ghost_fields(nodes), **options)
-        self._with_history(lambda: self._go_to(""))
+        self.with_history(lambda: self._go_to(""))
 
     def _begin(self) -> None:
         super()._begin()
@@ -60,7 +61,8 @@ class Board(Game):
         self._known_steps: dict[int, list[Step]] = {}
         self._steps_by_node: dict[tuple[int, int], list[Step]] = {}
         self._known_effects: dict[tuple[Display, str, int], list[Json]] = {}
-        self._world = cache(self.space.world)
+        self.world = cache(self.space.world)
+        self._violations = cache(self._check)
         self._delivery = cache(self._describe_delivery)
         self._moves_of = cache(self._list_moves)
         self.painter = Painter(self.display, self.space.names)
@@ -69,24 +71,13 @@ class Board(Game):
 
     def _learn(self) -> None:
         """Show the painter the first few states, so that the cards have the right boxes from the start."""
-        states = [self._initial]
         with suppress(Exception):  # a faulty handler is reported when the player reaches it
-            for state in states:
-                if len(states) < STATES_TO_LEARN_FROM:
-                    ordinary, faulty = self.space.successors(state)
-                    states += {*ordinary, *faulty}.difference(states)
+            for _ in Walk([self._initial], self.successors, STATES_TO_LEARN_FROM):
+                pass
         for name, _, local_states in self.space.places:
             self.painter.learn(name, self._nodes[name], None)
             for local in local_states:
                 self.painter.learn(name, local.node, local.saved)
-
-    def _with_history(self, compute: Callable[[], T]) -> T:
-        """Call `compute`, and call it again with the history recorded if a claim turns out to read the history."""
-        try:
-            return compute()
-        except HistoryIsReadError:
-            self._record_history()
-            return compute()
 
     def _go_to(self, run: str) -> None:
         """Make a run the current one. Staying at the same run keeps the progress of the background search."""
@@ -132,12 +123,7 @@ class Board(Game):
 
     def scene(self, run: str) -> Json:
         """Return the scene at the end of a run."""
-
-        def compute() -> Json:
-            self._go_to(run)
-            return self._scene((self._path[-1], (*self._broken,), (*self._out_of_reach,)), is_opening=not self._run)
-
-        return self._with_history(compute)
+        return self.with_history(lambda: self.scene_at(self.position_after(run), is_opening=not self._run))
 
     def advice(self, run: str) -> Json:
         """Search for a win from the end of a run for one time slice, and return what is known so far.
@@ -145,7 +131,7 @@ class Board(Game):
         The verdict is "breakable" (with the distance and the next step), "safe", "looking", or "unknown" if the search
         has reached its limit. If nobody can break the protocol, `recovery` is the next step towards a good end.
         """
-        self._with_history(lambda: self._go_to(run))
+        self.with_history(lambda: self._go_to(run))
         if self._path[-1] not in self._ways and self._path[-1] not in self._safe:
             self.look_further()
         state = self._path[-1]
@@ -154,7 +140,7 @@ class Board(Game):
             steps = [step.letters for step in self._choices() if way[1:2] == [step.state]]
             return {"verdict": "breakable", "distance": len(way) - 1, "step": next(iter(steps), "")}
         if state in self._safe:
-            recovery = self._recovering_step(state) if self._initial in self._safe else ""
+            recovery = self.recovering_step(state) if self._initial in self._safe else ""
             return {"verdict": "safe", "states": len(self._safe), "recovery": recovery}
         return {"verdict": "unknown" if self._ahead.is_over else "looking", "states": len(self._ahead.states)}
 
@@ -163,38 +149,64 @@ class Board(Game):
         if type(self.display).is_conceded is Display.is_conceded:
             return []
         longest = len(self._ways.get(start, ())) or MOST_STATES_AT_ONCE
-        ways = {start: [start]}
-        waiting = deque(ways)
-        while waiting and len(ways) < MOST_STATES_AT_ONCE and len(way := ways[waiting.popleft()]) <= longest:
-            if self.display.is_conceded(self._world(way[-1])):
-                return way
-            new = {step.state: [*way, step.state] for step in self._steps(way[-1]) if step.state not in ways}
-            ways |= new
-            waiting += new
+        walk = Walk([start], lambda state: [step.state for step in self._steps(state)], MOST_STATES_AT_ONCE)
+        for state in takewhile(lambda state: walk.distances[state] < longest, walk):
+            if self.display.is_conceded(self.world(state)):
+                return walk.way_to(state)
         return []
 
-    def _position(self, before: int | None, state: int) -> Position:
-        broken = self._violated(before, state)
-        return state, broken, () if broken else self._lost(state)
+    # What a caller needs in order to visit every scene ----------------------------------------------------------------
 
-    def _violated(self, before: int | None, state: int) -> tuple[str, ...]:
-        """Return the claims that a state, or the step from `before` to it, violates."""
+    def with_history(self, compute: Callable[[], T]) -> T:
+        """Call `compute`, and call it again with the history recorded if a claim turns out to read the history."""
+        try:
+            return compute()
+        except HistoryIsReadError:
+            self._record_history()
+            return compute()
+
+    def position_after(self, run: str) -> Position:
+        """Return the position at the end of a run."""
+        self._go_to(run)
+        return self._path[-1], (*self._broken,), (*self._out_of_reach,)
+
+    def successors(self, state: int) -> set[int]:
+        """Return the states that follow by any step, including those that `within` rules out."""
+        ordinary, faulty = self.space.successors(state)
+        return {*ordinary, *faulty}
+
+    def steps_at(self, state: int, *, is_opening: bool = False) -> list[Step]:
+        """Return the steps that the player can take. Only the opening lets the player change how a node boots."""
+        return [*(self._boots if is_opening else []), *self._steps(state)]
+
+    def violated_in(self, state: int) -> tuple[str, ...]:
+        """Return the claims that a state violates."""
+        return self._violations(None, state)
+
+    def violated_by(self, step: Step, before: int) -> tuple[str, ...]:
+        """Return the claims that a step from the state `before` violates, or that its resulting state does."""
+        compares_states = self._here._steps_always and step not in self._boots
+        return self._violations(before if compares_states else None, step.state)
+
+    def _check(self, before: int | None, state: int) -> tuple[str, ...]:
         return (*Ahead(self, [state]).broken_after(before),)
 
-    def _lost(self, state: int) -> tuple[str, ...]:
+    def lost_goals(self, state: int) -> tuple[str, ...]:
         """Return the goals that are unreachable from a state."""
         return (*WithoutFaults(self, [state], MOST_STATES_AT_ONCE).out_of_reach(),) if self.goals else ()
 
-    # Scenes -----------------------------------------------------------------------------------------------------------
+    def recovering_step(self, state: int) -> str:
+        """Return the next step towards a good end, or an empty string if there is nothing left to do."""
+        following = self._recovery.next_state(state)
+        return next((step.letters for step in self._steps(state) if step.state == following), "")
 
-    def _available(self, state: int, is_opening: bool) -> list[Step]:
-        return [*(self._boots if is_opening else []), *self._steps(state)]
+    # Scenes -----------------------------------------------------------------------------------------------------------
 
     def _picture_of(self, state: int) -> Json:
         """Return the part of a scene that a replay needs as well."""
         space = self.space
         timers = {name: space.local(node, state).timers for node, name in enumerate(space.names)}
-        scene = self.painter.scene(self._world(state), timers)
+        scene = self.painter.scene(self.world(state), timers)
         return {**scene, "flying": [*scene["flying"], *(self.painter.envelope(*lie) for lie in self._lies())]}
 
     def _lies(self) -> list[tuple[str, str, Any]]:
@@ -203,18 +215,19 @@ class Board(Game):
         lies = [self.space.messages[number] for own in self.space.lies for number in own]
         return [(names[source], names[target], message) for source, target, message in lies]
 
-    def _scene(self, position: Position, *, is_opening: bool) -> Json:
+    def scene_at(self, position: Position, *, is_opening: bool = False) -> Json:
+        """Return the scene for a position."""
         state, broken, lost = position
         scene = {**self._picture_of(state), "crashes": self._crashes_left(state), "moves": [], "won": None}
         if broken or lost:
             return {**scene, "won": self._win(state, [*broken, *lost], loses_first=False)}
-        if self.goals and self.display.is_conceded(self._world(state)):
+        if self.goals and self.display.is_conceded(self.world(state)):
             # The scene keeps its moves, because a stored link may play on from here.
             scene["won"] = self._win(state, [*self.goals], loses_first=True)
         if type(self.display).recovery_timer is not Display.recovery_timer:
-            timer = self.display.recovery_timer(self._world(state))
+            timer = self.display.recovery_timer(self.world(state))
             scene["recoveryMove"] = f"timer {timer[0]} {words(timer[1])}" if timer else ""
-        moves = self._moves(state)
+        moves = self.moves_at(state)
         boots = [self._boot_move(step) for step in self._boots if is_opening]
         return {**scene, "moves": [*moves, *boots]}
 
@@ -223,11 +236,11 @@ class Board(Game):
         aftermath = self._way_to_harm(state)
         last = aftermath[-1].state if aftermath else state
         played = self._frames(state, aftermath)
-        if self.display.is_beyond_rescue(self._world(state)):
+        if self.display.is_beyond_rescue(self.world(state)):
             frames = [*played]
         else:
             frames = [*self._fatal_losses(state), *played] if loses_first else [*played, *self._fatal_losses(last)]
-        return {"claims": claims, "harm": self.display.harm(self._world(last)), "aftermath": frames}
+        return {"claims": claims, "harm": self.display.harm(self.world(last)), "aftermath": frames}
 
     def _crashes_left(self, state: int) -> int | None:
         """Return the number of crashes that the player may still cause, or None if the board offers none at all."""
@@ -247,7 +260,7 @@ class Board(Game):
             outcome |= {"label": "", "missed": {"node": step.name, "effect": effect}}
         return {"key": f"boot {step.letters}", "kind": "other", "node": step.name, "outcomes": [outcome]}
 
-    def _moves(self, state: int) -> list[Json]:
+    def moves_at(self, state: int) -> list[Json]:
         """Group a state's steps into moves, and add a move without outcomes for each message that would be ignored."""
         steps = [*self._steps(state)]
         by_key: defaultdict[str, list[Step]] = defaultdict(list)
@@ -345,7 +358,7 @@ class Board(Game):
         source, subject = self._message_of(move) if move.event in (Kind.DELIVER, Kind.LOSE) else (None, move.subject)
         is_silent = move.event is Kind.DELIVER and not _script(move)
         is_ignored = is_silent and space.local(move.node, before) == space.local(move.node, after)
-        worlds = self._world(before), self._world(after)
+        worlds = self.world(before), self.world(after)
         return Happening(move.event, space.names[move.node], subject, source, *worlds, is_ignored)
 
     def _explained(self, happening: Happening) -> Json:
@@ -370,7 +383,7 @@ class Board(Game):
         """Yield the deliveries that change nothing. A search omits them if messages may arrive any number of times."""
         if self.space.network != "set":
             return
-        world = self._world(state)
+        world = self.world(state)
         handled = {self._key(move) for move in self._every_move(state)}
         for source, target, message in (*world.in_flight, *self._lies()):
             key = f"deliver {self.painter.envelope(source, target, message)['id']}"
@@ -390,7 +403,7 @@ class Board(Game):
                 source, message = self._message_of(move)
                 event["envelope"] = self.painter.envelope(source, step.name, message)
             elif move.event is Kind.TIMER:
-                event["timer"] = self.painter.timer(step.name, move.subject, self._world(state))
+                event["timer"] = self.painter.timer(step.name, move.subject, self.world(state))
             frames.append({"scene": self._picture_of(step.state), "event": event})
             state = step.state
         return frames
@@ -424,31 +437,27 @@ class Board(Game):
                 state = step.state
         return self._frames(self._initial, taken)
 
-    def _recovering_step(self, state: int) -> str:
-        """Return the next step towards a good end, or an empty string if there is nothing left to do."""
-        following = self._recovery.next_state(state)
-        return next((step.letters for step in self._steps(state) if step.state == following), "")
-
     def _way_to_harm(self, start: int) -> list[Step]:
         """Return the shortest continuation, without further crashes, after which the display shows harm."""
         if type(self.display).harm is Display.harm:
             return []
-        ways: dict[int, list[Step]] = {start: []}
-        waiting = deque(ways)
-        while waiting and len(ways) < MOST_STATES_AT_ONCE:
-            state = waiting.popleft()
-            if self.display.harm(self._world(state)):
-                rivals = {
-                    other: self._world(other) for other in (state, *waiting) if len(ways[other]) == len(ways[state])
-                }
-                harmful = [other for other, world in rivals.items() if self.display.harm(world)]
-                worst = max(harmful, key=lambda other: self.display.damage(rivals[other]))
-                return [*ways[worst], *self._bad_news(worst)]
-            for step in self._steps(state):
-                if step.state not in ways and not (step.move.reaction and step.move.reaction.crashed):
-                    ways[step.state] = [*ways[state], step]
-                    waiting.append(step.state)
-        return []
+        walk = Walk([start], self._steps_without_crashes, MOST_STATES_AT_ONCE)
+        nearest = next((state for state in walk if self.display.harm(self.world(state))), None)
+        if nearest is None:
+            return []
+        rivals = [state for state, distance in walk.distances.items() if distance == walk.distances[nearest]]
+        harmful = [state for state in rivals if self.display.harm(self.world(state))]
+        worst = max(harmful, key=lambda state: self.display.damage(self.world(state)))
+        steps = [self._steps_without_crashes(before)[after] for before, after in pairwise(walk.way_to(worst))]
+        return [*steps, *self._bad_news(worst)]
+
+    def _steps_without_crashes(self, state: int) -> dict[int, Step]:
+        """Return the first step to each state that can follow without a crash."""
+        steps: dict[int, Step] = {}
+        for step in self._steps(state):
+            if not (step.move.reaction and step.move.reaction.crashed):
+                steps.setdefault(step.state, step)
+        return steps
 
     def _fatal_losses(self, state: int) -> Iterator[Json]:
         """Yield a frame in which the network loses the last copy of what is at stake, if that copy is in flight."""

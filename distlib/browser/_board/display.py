@@ -13,9 +13,8 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Hashable, Iterable, Mapping, Sequence
 from dataclasses import fields, is_dataclass
-from typing import Any, NamedTuple
+from typing import Any, NamedTuple, Protocol
 
-from distlib.browser._board.tableaux.pieces import Piece
 from distlib.figures.wording import words
 from distlib.node import World, spaced
 from distlib.runtimes.trace import Kind
@@ -74,6 +73,13 @@ class Stake(NamedTuple):
     tone: str = "good"
     figures: Sequence[tuple[str, str]] = ()
     tokens: Sequence[Token] = ()
+
+
+class Drawable(Protocol):
+    """A piece of a tableau. Only the book's puzzles have tableaux, so the pieces are in `book/game/pieces.py`."""
+
+    def as_json(self) -> dict[str, Any]:
+        """Return the piece as the board draws it. Its "key" identifies it from one scene to the next."""
 
 
 class Happening(NamedTuple):
@@ -187,7 +193,7 @@ class Display:
     last_word: str = ""
     """What the engineer says once the protocol has been broken, or has been shown to hold."""
     scenery: str = ""
-    """The picture behind the stage, by its name in `static/board/scenery.js`."""
+    """The picture behind the stage, by its name in `book/game/static/board/scenery.js`."""
     plays_on: bool = False
     """Whether a precomputed game continues after a violation, until the player has made the harm visible.
 
@@ -284,11 +290,11 @@ class Display:
         """Return what is at stake, or None to show the claims instead."""
         return None
 
-    def tableau(self, world: World) -> Iterable[Piece]:
+    def tableau(self, world: World) -> Iterable[Drawable]:
         """Return the pieces with which the characters act out a state in front of the `scenery`."""
         return ()
 
-    def suspense(self, world: World) -> Iterable[Piece]:
+    def suspense(self, world: World) -> Iterable[Drawable]:
         """Return the tableau to show until the game ends, if the harm in this state depends on losing a message."""
         return ()
 

@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from collections import deque
 from functools import cache
 
 from distlib.browser._board.display import Display
+from distlib.browser._board.walk import Walk
 from distlib.browser.game import Game
 from distlib.runtimes.trace import Kind
 
@@ -25,16 +25,10 @@ class Recovery:
     def next_state(self, start: int) -> int | None:
         """Return the next state on a shortest way to the best end that is reachable, or None if this is that end."""
         for is_end in self._ends:
-            firsts: dict[int, int | None] = {start: None}
-            waiting = deque(firsts)
-            while waiting and len(firsts) < MOST_STATES:
-                state = waiting.popleft()
+            walk = Walk([start], self._following, MOST_STATES)
+            for state in walk:
                 if is_end(state):
-                    return firsts[state]
-                for following in self._following(state):
-                    if following not in firsts:
-                        firsts[following] = following if state == start else firsts[state]
-                        waiting.append(following)
+                    return None if state == start else walk.way_to(state)[1]
         return None
 
     def _without_faults(self, state: int) -> list[int]:

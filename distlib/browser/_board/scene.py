@@ -7,12 +7,12 @@ replays share this format. The board treats every string as text, so a scene can
 from __future__ import annotations
 
 import json
+from collections import Counter
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from functools import cache
 from typing import Any, NamedTuple, TypeAlias
 
-from distlib.browser._board.display import Display, Label
-from distlib.browser._board.tableaux.pieces import as_json
+from distlib.browser._board.display import Display, Drawable, Label
 from distlib.figures.wording import words
 from distlib.node import CancelTimer, Complete, Invoke, Save, Send, SetTimer, World
 
@@ -157,6 +157,18 @@ class Painter:
             return None
         tokens = [token._asdict() for token in stake.tokens]
         return {"note": stake.note, "tone": stake.tone, "figures": _pairs(stake.figures), "tokens": tokens}
+
+
+def as_json(pieces: Iterable[Drawable]) -> list[Json]:
+    """Return a tableau as JSON values. Pieces that share a key are told apart by their order."""
+    seen: Counter[str] = Counter()
+    tableau = []
+    for piece in pieces:
+        value = piece.as_json()
+        repeats = seen[value["key"]]
+        seen[value["key"]] += 1
+        tableau.append({**value, "key": f"{value['key']} {repeats}"} if repeats else value)
+    return tableau
 
 
 def _label(label: Label) -> Json:

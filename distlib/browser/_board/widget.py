@@ -9,7 +9,7 @@ from anywidget import AnyWidget
 from traitlets import Unicode
 
 from distlib._hooks import BOARD_SCENE
-from distlib.browser._board import standalone
+from distlib.browser._board import assets
 from distlib.browser._board.board import Board
 from distlib.browser._board.display import Display
 from distlib.browser._board.scene import Json, pack
@@ -31,8 +31,8 @@ def _as_shown(found: Json) -> Json:
 class BoardWidget(AnyWidget):
     """Shows a film, which needs nothing more from the kernel. `summary` is the text shown where widgets aren't."""
 
-    _esm = standalone.script() + (files("distlib.browser") / "static/board/widget.js").read_text(encoding="utf-8")
-    _css = standalone.styles() + IN_THE_HOST
+    _esm = assets.script() + (files("distlib.browser") / "static/board/widget.js").read_text(encoding="utf-8")
+    _css = assets.styles() + IN_THE_HOST
     packed = Unicode().tag(sync=True)
 
     def __init__(self, shown: Json, summary: str) -> None:

@@ -236,7 +236,9 @@ class Search:
         if (known := cache.get(state)) is not None:
             return known
         states = space.images(state) if isinstance(space, SymmetricSpace) else [state]
-        holds, *others = cache.evaluate(states, lambda each: self._ask(kind, name, predicate, space.world(each), number))
+        holds, *others = cache.evaluate(
+            states, lambda each: self._ask(kind, name, predicate, space.world(each), number)
+        )
         if isinstance(space, SymmetricSpace) and (not holds) in others:
             claim = f'"{name}"' if name else f"`{kind}`"
             raise space.asymmetry(1 + others.index(not holds), f"the result of {claim} changes")

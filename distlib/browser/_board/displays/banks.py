@@ -227,34 +227,6 @@ class Banks(Display):
         return f"${gap} vanished" if gap > 0 else f"${-gap} out of thin air"
 
 
-class HastyBanks(Banks):
-    """The story of the coordinator that announces its decision before logging it."""
-
-    title = "Make $40 vanish"
-    story = (
-        "Alice is paying Bob $40. In two-phase commit, both banks vote, and a coordinator tells them to commit or "
-        "abort (pay or cancel). This coordinator announces its decision first and writes it to disk afterwards."
-    )
-    verdict = "The coordinator told {moved} “Commit” and {idle} “Abort”."
-    key_sentence = -1
-    goal = "Make one bank commit and the other abort."
-    boast = "I tell the banks first and save afterwards. Why keep a customer waiting?"
-    last_word = "I was going to write that decision down. It was on my list."
-    scenery = "town"
-    normal = "When nothing fails, both banks vote yes, both commit, and the $40 arrives."
-    hint = "A crash erases memory, but not the disk. What if only one bank has been told when the coordinator crashes?"
-    why = (
-        "The coordinator announced “Commit” before writing it to disk, so the crash erased the decision. Asked for "
-        "news, it found no record and answered “Abort”."
-    )
-
-    def status(self, name: str, world: World) -> Label:
-        """Avoid calling the coordinator “committed”, because a crash can still erase its decision."""
-        if name == "coordinator" and is_settled(name, world):
-            return Label("chose commit" if state_of(name, world) == tpc.COMMITTED else "chose abort")
-        return super().status(name, world)
-
-
 def is_decision(step: Happening) -> bool:
     """Return whether the coordinator decides in a step."""
     is_new = not state_of(step.name, step.before) and is_settled(step.name, step.after)

@@ -183,4 +183,10 @@
     const party = svg("svg", { x: 4, y: 4, width: 64, height: 62, viewBox: "0 2 64 62" }, shape("M0 0h64v64H0z", NAVY), confetti.map(([x, y, colour]) => dot(x, y, 1.8, colour)), guest);
     return svg("svg.icon.snapshot", { viewBox: "0 0 72 74", "aria-hidden": true }, shape("M0 0h72v74H0z", WHITE), party);
   };
+
+  /* Return a character's mood in a tableau, so that the same face can be shown everywhere. Smaller likenesses don't count. */
+  dsBoard.moodIn = (tableau, who) => {
+    const likenesses = tableau?.filter(({ portrait, is_faint: isFaint }) => who && portrait === who && !isFaint) ?? [];
+    return likenesses.sort((one, other) => other.scale - one.scale)[0]?.mood;
+  };
 })();

@@ -4,7 +4,7 @@
  * On a narrow or crowded stage, a tray holds each receiver's envelopes and takes the place of their arrows. */
 "use strict";
 (() => {
-  const { el, svg, fill, isStill, within, Tray, Tableau } = dsBoard;
+  const { el, svg, fill, isStill, within, Tray } = dsBoard;
   const FLIGHT_MILLISECONDS = 420;
   const GAP = 10; // between two envelopes
   const [LEAST_LEAD, MOST_LEAD] = [14, 44]; // between a card and the first envelope of its lane
@@ -211,12 +211,12 @@
       const reach = (slots, wanted) => Math.max(0, ...[...slots.values()].map(({ side, depth, height }) => (side === wanted ? depth + height : 0)));
       const clearing = (slots) => area.height - reach(slots, 1) - reach(slots, -1);
       const kept = attempt(true);
-      if (kept && (!this.hasTableau || clearing(kept) >= Tableau.BAND_PIXELS)) return kept;
+      if (kept && (!this.hasTableau || clearing(kept) >= dsBoard.Tableau.BAND_PIXELS)) return kept;
       // The envelopes close up, if that gives the tableau more room.
       const packed = this.hasTableau && mayBorrow ? this.layOut(area, lanes, taken, { keeps: false, lead: least, isPacked: true }) : undefined;
       const roomier = (one, other) => (one && (!other || clearing(other) < clearing(one) + 2 * GAP) ? one : other);
       const best = [kept, attempt(false), packed].reduce(roomier);
-      const isPiledUp = best && this.hasTableau && clearing(best) < Tableau.BAND_PIXELS && lanes.some(({ queue }) => queue.length > 1);
+      const isPiledUp = best && this.hasTableau && clearing(best) < dsBoard.Tableau.BAND_PIXELS && lanes.some(({ queue }) => queue.length > 1);
       return canBorrow && (!best || isPiledUp) ? this.plan(obstacle, true) : best;
     }
 

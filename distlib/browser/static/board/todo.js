@@ -26,7 +26,7 @@
     const isCramped = area.height < height + TODO_GAP + TRAY_PIXELS * (hasMail ? 2 : 1);
     const fitsAbove = row === "upper" && view.stage.getBoundingClientRect().top - view.root.getBoundingClientRect().top >= height + TODO_GAP;
     const fitsBelow = row === "lower" && height <= view.note.offsetHeight + 2 * TODO_GAP;
-    const hidesTableau = view.tableau.isShown && area.height < height + TRAY_PIXELS * (hasMail ? 2 : 1) + dsBoard.Tableau.BAND_PIXELS;
+    const hidesTableau = view.tableau?.isShown && area.height < height + TRAY_PIXELS * (hasMail ? 2 : 1) + dsBoard.Tableau.BAND_PIXELS;
     const refuge = before ?? ((isCramped || (hidesTableau && (fitsAbove || fitsBelow))) && (fitsAbove ? "above" : "note"));
     if (view.isNarrow && ["above", "note"].includes(refuge)) todo.dataset.place = refuge;
     const centre = card.x - area.x + area.width / 2;

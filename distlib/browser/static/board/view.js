@@ -58,8 +58,8 @@
       this.reader = el(".reader", { role: "status" });
       this.diagram = el(".diagram", { role: "group", "aria-label": text("spacetime"), tabindex: 0 });
       this.network = el(".network", { role: "group", "aria-label": text("messages") }, this.stamp, this.todo);
-      const scenery = dsBoard.scenery(level.scenery);
-      this.tableau = new dsBoard.Tableau(scenery, this.network);
+      const scenery = level.scenery ? dsBoard.scenery(level.scenery) : null; // only the book's puzzles have these
+      this.tableau = scenery && new dsBoard.Tableau(scenery, this.network);
       this.stage = el(".stage", {}, scenery, row(true), this.network, row(false));
       const arena = el(".arena", {}, this.stage, this.diagram, this.sheet);
       this.table = el(".table", {}, el(".gauges", {}, this.stake, el(".sidelines", {}, this.opponent, this.experiments)), arena, this.note, this.tools);
@@ -125,7 +125,7 @@
 
     /* Return whether the tableau takes the place of the pictures on a node's card. */
     isActedOut(id) {
-      return this.tableau.isShown && Boolean(this.level.actedOut?.includes(id));
+      return Boolean(this.tableau?.isShown && this.level.actedOut?.includes(id));
     }
 
     control(action) {
@@ -162,8 +162,8 @@
       fill(this.opponent, opponent);
       fill(this.experiments, experiments);
       const tableau = (!stamp && scene.suspense) || scene.tableau;
-      this.tableau.draw(tableau);
-      this.mail.hasTableau = this.tableau.isShown;
+      this.tableau?.draw(tableau);
+      this.mail.hasTableau = Boolean(this.tableau?.isShown);
       for (const node of scene.nodes) {
         const result = badge?.node === node.id && badge.content;
         this.cards.get(node.id)?.draw({ ...node, mood: dsBoard.moodIn(tableau, node.portrait) ?? node.mood }, buttons?.(node), { isWorking: node.id === working, isActedOut: this.isActedOut(node.id), isLively, result });
@@ -185,7 +185,7 @@
       this.mail.draw(flying, envelope ?? resting, { obstacle: this.todo, isLively });
       if (history) drawDiagram(this.diagram, this.cast, history.frames, history.index, level.offstage);
       if (mode === "play" && mood !== "fresh") this.holdHeight();
-      this.tableau.aim();
+      this.tableau?.aim();
       if (this.wanted !== undefined && (!focused || !focused.isConnected || !focused.offsetParent)) this.refocus();
       this.wanted = undefined;
     }
@@ -214,7 +214,7 @@
       this.steadier.steady();
       if (!this.todo.hidden) dsBoard.placeTodo(this, this.working, this.mail.envelopes.size > 0);
       this.mail.arrange(this.todo);
-      this.tableau.aim();
+      this.tableau?.aim();
       if (this.history) drawDiagram(this.diagram, this.cast, this.history.frames, this.history.index, this.level.offstage);
     }
 

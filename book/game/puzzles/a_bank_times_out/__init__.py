@@ -1,0 +1,1 @@
+"""The puzzle “a bank times out”."""

@@ -1,0 +1,1 @@
+"""The puzzle “a deaf bank”."""

@@ -1,0 +1,1 @@
+"""The puzzle “a lock with fencing tokens”."""

@@ -1,0 +1,1 @@
+"""The puzzle “a shop and its warehouse”."""

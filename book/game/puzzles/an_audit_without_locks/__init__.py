@@ -1,0 +1,1 @@
+"""The puzzle “an audit without locks”."""

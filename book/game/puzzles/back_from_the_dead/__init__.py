@@ -1,0 +1,1 @@
+"""The puzzle “back from the dead”."""

@@ -1,0 +1,29 @@
+"""The correct coordinator and a faulty bank."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from typing import Any
+
+from book.game.puzzles.cover_twice.display import DISPLAY
+from book.game.stories.street.protocol import AMOUNT, COORDINATOR_CRASHES, money_adds_up, payment
+from distlib.browser._board.displays.banks import OPENING, tpc
+from distlib.node import Save
+
+
+class _GenerousBank(tpc.Bank):  # type: ignore[misc]
+    """A faulty participant that credits its account for every commit message, including a duplicate."""
+
+    def on_decision(self, source: str, transfer: str, state: str) -> Any:
+        known = self.log.get(transfer)
+        if not known or not state == known.state == tpc.COMMITTED:
+            return super().on_decision(source, transfer, state)
+        log = self.log | {transfer: tpc.Entry(state, known.amount + AMOUNT)}
+        return replace(self, log=log), (Save(log),)
+
+
+def arguments() -> dict[str, Any]:
+    """Return the game as keyword arguments for `explore`."""
+    fixed = payment(tpc.Coordinator)
+    fixed["nodes"]["p2"] = _GenerousBank(OPENING)
+    return {**fixed, **money_adds_up(DISPLAY), **COORDINATOR_CRASHES}

@@ -1,0 +1,1 @@
+"""The puzzle “everybody in doubt”."""

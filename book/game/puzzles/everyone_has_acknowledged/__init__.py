@@ -1,0 +1,1 @@
+"""The puzzle “everyone has acknowledged”."""

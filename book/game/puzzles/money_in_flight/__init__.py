@@ -1,0 +1,1 @@
+"""The puzzle “money in flight”."""

@@ -1,0 +1,1 @@
+"""The puzzle “tell, then write”."""

@@ -1,0 +1,1 @@
+"""The puzzle “vote, then save”."""

@@ -1,0 +1,1 @@
+"""What several puzzles share because they tell the same story."""

@@ -1,0 +1,1 @@
+"""Ann’s essay, which moves to a new server."""

@@ -1,0 +1,1 @@
+"""The transfer between two banks, which underlies every puzzle about two-phase commit."""

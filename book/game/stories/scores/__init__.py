@@ -1,0 +1,1 @@
+"""Two fans who want the football score."""
