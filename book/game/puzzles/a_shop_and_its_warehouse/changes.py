@@ -1,4 +1,4 @@
-"""The shop's two hotfixes, each of which costs it a bike. The first one's protocol is in `shop_reminder`."""
+"""The shop's two hotfixes, each of which costs it a bike. The first one's protocol is in `reminder.py`."""
 
 from __future__ import annotations
 

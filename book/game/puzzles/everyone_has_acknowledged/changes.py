@@ -1,4 +1,4 @@
-"""The group chat's hotfixes. The first counts a duplicate, and the second is in `chat_numbers.py`."""
+"""The group chat's hotfixes. The first counts a duplicate, and the second is in `numbers.py`."""
 
 from __future__ import annotations
 

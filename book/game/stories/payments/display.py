@@ -27,6 +27,7 @@ def change_in(step: Happening) -> tuple[str, str]:
 
 
 def bank_states(world: World) -> set[str]:
+    """Return the states that the transfer is in at the two banks."""
     return {state_of(bank, world) for bank in OWNERS}
 
 

@@ -284,6 +284,7 @@ class Scores(Story):
 
 
 def starts_query(step: Happening) -> bool:
+    """Return whether the database starts to run a query in this step."""
     return len(node_of("database", step.after).running) > len(node_of("database", step.before).running)
 
 

@@ -8,6 +8,8 @@ from typing import Any
 
 site: Any = import_module("distlib.caching.fault_tolerance.protocol")
 runs: Any = import_module("distlib.caching.fault_tolerance.runs")
+PAGE = "page 1"
+
 _chapter: Any = import_module("distlib.caching.fault_tolerance")
 
 
@@ -49,5 +51,3 @@ class _TrackedBob(runs.StubbornReader):  # type: ignore[misc]
 WITH_LEASE: dict[type, Any] = {site.LeasingCache: _TrackedLease}
 WITH_LOCK: dict[type, Any] = {_chapter.LockingCache: _TrackedLock, runs.StubbornReader: _TrackedBob}
 """For each puzzle, a map from chapter classes to their replacements."""
-
-PAGE = "page 1"
