@@ -125,5 +125,5 @@ def scaled(path: str, factor: float) -> str:
 @cache
 def _as_json(piece: _Placed) -> dict[str, Any]:
     values = {field.name: value for field in fields(piece) if (value := getattr(piece, field.name))}
-    key = piece.key or getattr(piece, piece.__match_args__[0])
+    key = piece.key or next(getattr(piece, field.name) for field in fields(piece) if not field.kw_only)
     return {**values, "kind": type(piece).__name__.lower(), "key": key}
