@@ -10,9 +10,16 @@ from inspect import getattr_static
 from pathlib import Path
 from typing import Any
 
+import pytest
+
 from tools.record_api import PROMISES
 
 RELEASES = [path.name.removesuffix(".json.gz") for path in sorted(PROMISES.glob("*.json.gz"))]
+
+
+def when_to_run(release: str) -> pytest.MarkDecorator:
+    """Return the marker for a test that runs a release's code: CI runs only that of the latest release."""
+    return pytest.mark.slow if release == RELEASES[-1] else pytest.mark.release
 
 
 def read(path: Path) -> dict[str, Any]:

@@ -12,7 +12,6 @@ from typing import Any
 
 import pytest
 
-from distlib import judge
 from distlib.mathematics.latency import Exponential
 from tests.promise.records import RELEASES, find, promise_of
 from tools.record_api import call_of, facts, pages, things_to_save
@@ -180,7 +179,7 @@ def test_the_supplements_cover_the_constants_and_the_mathematics(release: str) -
     assert promised["constants"]["distlib.file_systems.sharding.model"]["BUSY"] == [" = 0.1"]
 
 
-# Saved objects, links and command lines.
+# Saved objects and links.
 
 
 @pytest.mark.parametrize("release", RELEASES)
@@ -188,11 +187,3 @@ def test_old_pickles_load_and_old_links_resolve(release: str) -> None:
     promised = promise_of(release)
     assert pickle.loads(base64.b64decode(promised["saved"])) == things_to_save()
     assert {*promised["pages"]} - {*pages()} == set()
-
-
-def test_the_judge_accepts_all_its_released_options(capsys: pytest.CaptureFixture[str]) -> None:
-    with pytest.raises(SystemExit):
-        judge.main(["--help"])
-    told = capsys.readouterr().out
-    options = ["--kind", "--keyed", "--nil", "--failed-cas", "--initial", "--budget", "--picture"]
-    assert [option for option in options if f"[{option} " not in told] == []

@@ -1,6 +1,6 @@
 """A cell that a reader saved or shared from a released page still runs, and a shared game still replays step by step.
 
-`pages/cells_0.5.0.json.gz` holds every editable or playable cell of that release, with up to three seeded random runs
+`pages/cells_RELEASE.json.gz` holds every editable or playable cell of a release, with up to three seeded random runs
 of its game in the form that links carry.
 """
 
@@ -10,10 +10,12 @@ import pytest
 
 from tests.browser.test_cells import packed  # noqa: F401
 from tests.browser.test_game import ask_page
-from tests.promise.records import PROMISES, read
+from tests.promise.records import PROMISES, RELEASES, read, when_to_run
 from tools.bundle_python import all_cells
 
-RELEASED = read(PROMISES / "pages" / "cells_0.5.0.json.gz")
+RELEASED = {release: read(PROMISES / "pages" / f"cells_{release}.json.gz") for release in RELEASES[1:]}
+"""The cells of each release, except for the first, whose pages weren't recorded."""
+EACH_RELEASE = [pytest.param(release, marks=when_to_run(release)) for release in RELEASED]
 TODAY = all_cells()
 
 
@@ -28,16 +30,18 @@ def position_today(cell, *, knows_number=True):
     return max(range(len(TODAY[cell["page"]])), key=score)
 
 
-def test_an_edited_cell_is_offered_at_the_same_cell_as_a_link_to_it():
+@pytest.mark.parametrize("release", RELEASED)
+def test_an_edited_cell_is_offered_at_the_same_cell_as_a_link_to_it(release):
     # The browser stores an edited cell without its position, so the text alone has to identify it.
-    editable = [cell for cell in RELEASED if cell["page"] != "book/puzzles" and not cell["drawn"]]
+    editable = [cell for cell in RELEASED[release] if cell["page"] != "book/puzzles" and not cell["drawn"]]
     moved = [cell for cell in editable if position_today(cell, knows_number=False) != position_today(cell)]
     assert [(cell["page"], cell["number"]) for cell in moved] == []
 
 
-@pytest.mark.slow
-def test_a_released_cell_finds_every_name_that_it_uses(packed):  # noqa: F811
-    cells = [cell for cell in RELEASED if not cell["drawn"]]
+@pytest.mark.parametrize("release", EACH_RELEASE)
+def test_a_released_cell_finds_every_name_that_it_uses(packed, release):  # noqa: F811
+    current = {(page, cell["source"]) for page, cells in TODAY.items() for cell in cells}  # tested with today's pages
+    cells = [cell for cell in RELEASED[release] if not cell["drawn"] and (cell["page"], cell["code"]) not in current]
     answers = ask_page(packed, "cells.answer", *((cell["code"], cell["page"], position_today(cell)) for cell in cells))
     errors = {
         (cell["page"], cell["number"]): re.findall(r"(?:Name|Attribute|Import|Type)Error: .*", answer)
@@ -46,12 +50,12 @@ def test_a_released_cell_finds_every_name_that_it_uses(packed):  # noqa: F811
     assert {place: found for place, found in errors.items() if found} == {}
 
 
-@pytest.mark.slow
+@pytest.mark.parametrize("release", EACH_RELEASE)
 @pytest.mark.parametrize(("function", "drawn"), [("cells.play", False), ("figure_to_game.play", True)])
-def test_every_step_of_a_shared_run_is_replayed(packed, function, drawn):  # noqa: F811
+def test_every_step_of_a_shared_run_is_replayed(packed, release, function, drawn):  # noqa: F811
     links = [
         (cell["code"], cell["page"], position_today(cell), run)
-        for cell in RELEASED
+        for cell in RELEASED[release]
         for run in cell["runs"]
         if cell["drawn"] == drawn
     ]

@@ -1,24 +1,16 @@
 """The notebooks of every release still run, and their outputs still mean the same.
 
 A cell that is still in today's notebook isn't run here, because `pytest --nbval` checks its stored output. That output
-is compared with the release's instead. The other cells are run by the slow tests::
-
-    pytest tests/promise -m slow
-
-To run every cell of the old notebooks unchanged, however long that takes::
-
-    WHOLE_NOTEBOOKS=1 pytest tests/promise -m slow
+is compared with the release's instead. The other cells are run, by `make test-all` for the latest release and by
+`make release-test` for the earlier ones.
 """
 
 from __future__ import annotations
 
-import ast
-import os
 import re
 import sys
 from collections.abc import Iterator
 from functools import cache
-from itertools import takewhile
 from typing import Any
 
 import pytest
@@ -29,7 +21,7 @@ from IPython.utils.capture import capture_output
 
 from tests.promise.differences import cells_to_run, unchanged_cells
 from tests.promise.meaning import change_in_meaning
-from tests.promise.records import RELEASES, promise_of
+from tests.promise.records import RELEASES, promise_of, when_to_run
 from tests.repository import ROOT
 from tools.record_api import notebooks, said
 
@@ -47,8 +39,6 @@ CORRECTED = {
 """A line of each cell of 0.4.0 whose result was wrong, with the reason."""
 
 STATES = re.compile(r"(\d[\d,]*)(?=\s+(?:\w+\s+)?states)")
-MOST_STATES = 100_000
-"""A cell that explores more states takes too long, unless whole notebooks are asked for."""
 
 todays_notebooks = cache(notebooks)
 
@@ -120,21 +110,7 @@ def changed_code(released: Cells, todays: Cells) -> dict[int, str]:
     unchanged = unchanged_cells(sources(released), sources(todays))
     # If cells were split or merged, their statements still exist, but there is no stored output to compare with.
     regrouped = [number for number, (_, output) in enumerate(released) if output and number not in unchanged]
-    code = cells_to_run(sources(released), sources(todays), regrouped)
-    return {
-        number: source if most_states(released[number][1]) <= MOST_STATES else definitions_in(source)
-        for number, source in code.items()
-    }
-
-
-def definitions_in(source: str) -> str:
-    """Return the statements of a cell that come before its first exploration, because later cells may need them."""
-    statements = map(ast.unparse, ast.parse(source).body)
-    return "\n".join(takewhile(lambda statement: not re.search(r"\b(explore|claim)\(", statement), statements))
-
-
-def most_states(output: str) -> int:
-    return max((int(count.replace(",", "")) for count in STATES.findall(output)), default=0)
+    return cells_to_run(sources(released), sources(todays), regrouped)
 
 
 def faults(shell: InteractiveShell, released: Cells, code: dict[int, str], release: str = "") -> list[str]:
@@ -160,18 +136,17 @@ def test_the_stored_output_of_an_unchanged_cell_means_the_same(release: str, cha
     assert not found, "\n\n".join(found)
 
 
-@pytest.mark.slow
 @pytest.mark.filterwarnings("default")
-@pytest.mark.parametrize(("release", "chapter"), CHAPTERS)
+@pytest.mark.parametrize(
+    ("release", "chapter"),
+    [pytest.param(release, chapter, marks=when_to_run(release)) for release, chapter in CHAPTERS],
+)
 def test_a_released_notebook_runs_and_its_outputs_mean_the_same(
     release: str, chapter: str, shell: InteractiveShell, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.chdir((ROOT / "chapters" / chapter).parent)
     released = promise_of(release)["notebooks"][chapter]
-    if os.environ.get("WHOLE_NOTEBOOKS"):
-        code = dict(enumerate(sources(released)))
-    else:
-        code = changed_code(released, todays_notebooks().get(chapter, []))
+    code = changed_code(released, todays_notebooks().get(chapter, []))
     found = faults(shell, released, code, release)
     assert not found, "\n\n".join(found)
 
