@@ -23,7 +23,9 @@ class NotebookCell(IPyNbCell):
 
 
 def pytest_configure() -> None:
-    """Run the startup file here, and have IPython run it in every kernel."""
+    """Run the startup file here and in every kernel, and keep each process to one core."""
+    # The workers already fill the cores, so OpenBLAS's extra threads would only spin while they wait for each other.
+    os.environ.setdefault("OPENBLAS_NUM_THREADS", "1")
     startup = str(Path(__file__).parent / "tests" / "startup.py")
     runpy.run_path(startup)
     os.environ["PYTHONSTARTUP"] = startup

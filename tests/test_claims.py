@@ -11,6 +11,7 @@ import pytest
 
 from distlib import claim, explain, explore
 from distlib.transactions import two_phase_commit as tpc
+from tests.analysis.test_induction import LOCK, owned
 
 
 def test_a_claim_that_fails_stops_the_tests() -> None:
@@ -33,9 +34,8 @@ WHOLE = {"all or nothing": tpc.all_or_nothing}
 
 
 def test_a_claim_can_be_supported_by_an_inductive_invariant(capsys: pytest.CaptureFixture[str]) -> None:
-    explained = explain(tpc.banks(2), always=WHOLE, because=tpc.REASONS, crashes=1)
-    claim("all or nothing", checked=explore(tpc.banks(2), always=WHOLE), explained=explained)
-    assert "explained by 5 invariants, tested in" in " ".join(capsys.readouterr().out.replace("\\n", " ").split())
+    claim("one at a time", checked=explore(**LOCK), explained=explain(**LOCK, because=[owned]))
+    assert "explained by 2 invariants, tested in" in " ".join(capsys.readouterr().out.replace("\\n", " ").split())
 
 
 def test_a_claim_fails_if_its_invariant_is_not_inductive() -> None:

@@ -109,11 +109,13 @@ class TestNotebook:
     def test_its_text_is_plain_markdown(self, path: Path) -> None:
         assert directives(read(path)) == []
 
-    def test_distlib_is_not_shadowed_in_its_directory(self, path: Path) -> None:
-        # A package of that name is on PyPI, and a file `distlib.py` beside the notebook would also hide ours.
-        asked = [sys.executable, "-c", "import distlib; print(distlib.__file__)"]
-        answer = subprocess.run(asked, cwd=path.parent, capture_output=True, encoding="utf-8", check=True)
-        assert Path(answer.stdout.strip()) == ROOT / "distlib" / "__init__.py"
+
+@pytest.mark.parametrize("folder", sorted({path.parent for path in NOTEBOOKS}), ids=short)
+def test_distlib_is_not_shadowed_in_a_folder_of_notebooks(folder: Path) -> None:
+    # A package of that name is on PyPI, and a file `distlib.py` beside a notebook would also hide ours.
+    asked = [sys.executable, "-c", "import distlib; print(distlib.__file__)"]
+    answer = subprocess.run(asked, cwd=folder, capture_output=True, encoding="utf-8", check=True)
+    assert Path(answer.stdout.strip()) == ROOT / "distlib" / "__init__.py"
 
 
 def cell(source: str, count: int | None = 1, *outputs: dict[str, Any], **metadata: Any) -> dict[str, Any]:

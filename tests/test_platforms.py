@@ -36,8 +36,10 @@ def python(*arguments: str | Path, **environment: str) -> subprocess.CompletedPr
     return subprocess.run(command, cwd=ROOT, env=os.environ | environment, capture_output=True, timeout=300)
 
 
-@pytest.mark.parametrize("encoding", ["cp1252", "gbk", "ascii"])
-@pytest.mark.parametrize("command", ["distlib.project", "distlib.project.job"])
+@pytest.mark.parametrize(
+    ("command", "encoding"),
+    [("distlib.project", "cp1252"), ("distlib.project", "gbk"), ("distlib.project.job", "ascii")],
+)
 def test_the_grader_reports_in_any_encoding(command, encoding, tmp_path):
     done = python("-m", command, tmp_path / "решение.py", PYTHONIOENCODING=encoding)
     assert done.stderr == b""
@@ -62,11 +64,13 @@ def test_a_handler_may_print_any_character(tmp_path):
 
 def test_the_grader_never_uses_the_encoding_of_the_locale(tmp_path):
     strict = {"PYTHONWARNDEFAULTENCODING": "1", "PYTHONWARNINGS": "error::EncodingWarning"}
-    done = python("-m", "distlib.project", tmp_path / "my_store.py", "--results", tmp_path / "results.json", **strict)
+    arguments = tmp_path / "my_store.py", "--step", "1", "--results", tmp_path / "results.json"
+    done = python("-m", "distlib.project", *arguments, **strict)
     assert done.stderr == b""
-    assert b" points." in done.stdout
+    assert b" points for step 1." in done.stdout
 
 
+@pytest.mark.slow
 def test_an_endless_loop_is_stopped_without_a_timer_signal(tmp_path, monkeypatch):
     hide_posix(tmp_path, monkeypatch)
     path = tmp_path / "my_store.py"

@@ -1,4 +1,7 @@
-"""Each chapter's auxiliary invariants are inductive, and every one of them is needed."""
+"""Each chapter's auxiliary invariants catch its bugs.
+
+The notebooks' claims check that they are inductive, and their stored outputs count the ones that are needed.
+"""
 
 from __future__ import annotations
 
@@ -53,13 +56,6 @@ REASONS: Mapping[str, tuple[dict[str, Any], list[Any], dict[str, dict[str, Any]]
 }
 """For each protocol: the arguments of `explain`, the auxiliary invariants, and the arguments for each known bug."""
 MISTAKES = [(name, rule) for name, (_, _, mistakes) in REASONS.items() for rule in mistakes]
-SENTENCES = [(name, number) for name, (_, reasons, _) in REASONS.items() for number in range(len(reasons))]
-
-
-@pytest.mark.parametrize("name", REASONS)
-def test_the_invariants_are_inductive(name: str) -> None:
-    protocol, reasons, _ = REASONS[name]
-    assert "also work" not in str(explain(**protocol, because=reasons).require_holds())
 
 
 @pytest.mark.parametrize(("name", "rule"), MISTAKES)
@@ -67,11 +63,3 @@ def test_each_bug_makes_an_invariant_false_or_not_inductive(name: str, rule: str
     _, reasons, mistakes = REASONS[name]
     with pytest.raises(AssertionError):
         explain(**mistakes[rule], because=reasons).require_holds()
-
-
-@pytest.mark.slow
-@pytest.mark.parametrize(("name", "number"), SENTENCES)
-def test_removing_any_invariant_gives_a_counterexample_to_induction(name: str, number: int) -> None:
-    protocol, reasons, _ = REASONS[name]
-    fewer = [sentence for place, sentence in enumerate(reasons) if place != number]
-    assert "one step later" in str(explain(**protocol, because=fewer)).replace("\n", " ")

@@ -185,6 +185,7 @@ def test_a_handler_that_raises_in_an_unreachable_state_gets_a_note() -> None:
     assert "satisfies your invariants but may be unreachable" in error.value.__notes__[0]
 
 
+@pytest.mark.slow
 def test_the_result_does_not_depend_on_the_hash_seed() -> None:
     lines = """if True:
         from distlib import explain

@@ -62,7 +62,7 @@ NOT_NEEDED = {
 }
 
 
-@pytest.mark.slow
+@pytest.mark.release
 def test_removing_any_effect_violates_a_property():
     assert unnoticed(CLAIMS) == NOT_NEEDED
 
@@ -77,10 +77,9 @@ def test_an_acknowledged_invalidation_is_not_retransmitted():
     assert deletions(restless) > 100
 
 
-@pytest.mark.parametrize(("shop", "states"), [({}, 13_375), ({"time_to_live": 1.0}, 18_636)])
-def test_staleness_is_temporary_in_every_interleaving(shop, states):
-    found = explore(cc.shop(reader=cc.Visitor(), **shop), crashes=1, **SAFE, **WAY_OUT)
-    assert found.require_holds().states == states
+def test_staleness_is_temporary_in_every_interleaving_with_a_ttl():
+    found = explore(cc.shop(reader=cc.Visitor(), time_to_live=1.0), crashes=1, **SAFE, **WAY_OUT)
+    assert found.require_holds().states == 18_636
 
 
 @dataclass(frozen=True)
@@ -205,6 +204,7 @@ def test_a_cache_with_an_infinite_state_space_is_not_accepted():
     assert "proves nothing" in cc.exercises.through.hint(Counts)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("exercise", exercises_of(cc.exercises).values(), ids=lambda exercise: exercise.identifier)
 def test_exercises_accept_right_answers_and_diagnose_wrong_ones(exercise):
     assert all(exercise.hint(answer) is None for answer in exercise.right)

@@ -21,15 +21,8 @@ WAITING = {"eventually_possible": {"nobody waits": ft.no_reader_waits}, "sometim
 ONE_EACH = {"one query each": ft.one_query_each}
 
 
-@pytest.mark.parametrize(
-    ("cache", "pages", "crashes", "states"),
-    [
-        (ft.LeasingCache(), 1, 0, 8_568),
-        (ft.LimitingCache(max_leases=1), 2, 1, 72_910),
-    ],
-)
-def test_no_reader_is_blocked_forever_in_any_interleaving(cache, pages, crashes, states):
-    assert explore(ft.site(cache, pages), crashes=crashes, **WAITING).require_holds().states == states
+def test_no_reader_of_a_leasing_cache_is_blocked_forever_in_any_interleaving():
+    assert explore(ft.site(ft.LeasingCache(), 1), **WAITING).require_holds().states == 8_568
 
 
 TWO = {"r1": StubbornReader(), "r2": StubbornReader(), "cache": ft.LeasingCache(), "database": ft.Database(slices=1)}
@@ -48,7 +41,7 @@ NOT_NEEDED = {
 }
 
 
-@pytest.mark.slow
+@pytest.mark.release
 def test_removing_any_effect_violates_a_property():
     assert unnoticed(CLAIMS) == NOT_NEEDED
 
@@ -147,6 +140,7 @@ def test_the_critical_rate_inverts_the_refill_probability(probability):
     assert ft.refill_probability(ft.critical_rate(0.1, 3, probability), 0.1, 3) == pytest.approx(probability)
 
 
+@pytest.mark.slow
 def test_the_refill_probability_matches_the_simulated_site():
     predicted, runs = ft.refill_probability(15, 0.2, 1), 150
     assert abs(ft.recovery_fraction(15, runs=runs) - predicted) < 3 * math.sqrt(predicted * (1 - predicted) / runs)

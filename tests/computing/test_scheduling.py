@@ -33,7 +33,7 @@ NOT_NEEDED = {
 """The effects that can be omitted without violating a property, each with the reason."""
 
 
-@pytest.mark.slow
+@pytest.mark.release
 def test_the_properties_detect_every_omitted_effect_except_optimizations():
     nodes = scheduling.thieves()
     assert leave_out(nodes, crashes=1, **scheduling.claims(nodes)).unnoticed == [*NOT_NEEDED]
@@ -87,6 +87,7 @@ def shortest_first(job):
     return job.minutes
 
 
+@pytest.mark.slow
 def test_the_response_time_of_a_shared_queue_matches_erlang_c():
     expected = 1 + scheduling.mean_wait(10, 0.9)
     assert expected == pytest.approx(1.668731524)

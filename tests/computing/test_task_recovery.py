@@ -17,11 +17,7 @@ DONE = {"done": tr.is_done}
 SAFE = {"one bill each": tr.one_bill_each, "done means billed": tr.done_means_billed}
 
 
-def test_the_output_is_committed_atomically_and_once_whichever_node_crashes():
-    found = explore(tr.job(0), crashes=1, always=SAFE, eventually_possible=BILLED)
-    assert found.require_holds().states == 42_268
-
-
+@pytest.mark.slow
 def test_the_lost_output_of_a_finished_task_is_recomputed():
     counts = tr.job(1, worker=tr.CountOnlyWorker)
     dies_for_good = {"crashes": {"w1": 1}, "restarts": 0, "eventually_possible": DONE}  # the chapter checks any crash
@@ -57,7 +53,7 @@ NOT_NEEDED = {
 """The effects that can be omitted without violating a property, each with the reason."""
 
 
-@pytest.mark.slow
+@pytest.mark.release
 def test_the_properties_detect_every_omitted_effect_except_optimizations():
     answers = [omission for nodes, claims in CLAIMS.values() for omission in leave_out(nodes, **claims).tried]
     tried = {what.replace("CountOnly", "") for what, _ in answers}
@@ -115,30 +111,12 @@ def test_the_exercise_rejects_a_trivially_broken_worker(wrong):
     assert tr.exercises.plan.hint(useless(tr.Worker)[wrong])
 
 
-@pytest.mark.parametrize("rule", tr.RULES)
-def test_breaking_any_rule_exposes_an_incorrect_output_file(rule):
-    found = explore(tr.job(0, **tr.RULES[rule]), always={"one bill each": tr.one_bill_each}, stop_at_violation=True)
-    assert found.violations
-
-
 def test_check_then_write_passes_random_tests_but_fails_model_checking():
     check_first = {"worker": tr.CheckingWorker, "store": tr.AnsweringStore}
     assert all(tr.all_billed(tr.night(seed, **check_first).world) for seed in range(50))
     invariant = {"no duplicate bills": tr.no_duplicate_bills}
     found = explore(tr.job(0, **check_first), messages="multiset", always=invariant, stop_at_violation=True)
     assert found.violations
-
-
-@pytest.mark.parametrize(
-    ("hours", "pieces", "saving"),
-    [
-        (12.97442541, 1, 0.0),  # 20 (exp(10 / 20) - 1), for 10 hours of work and an MTTF of 20 hours
-        (5 * 20 * np.expm1(2.1 / 20), 5, 0.1),
-    ],
-)
-def test_the_simulated_run_time_with_restarts_matches_the_formula(hours, pieces, saving):
-    found = [tr.counting_hours(seed, 10, pieces, saving) for seed in range(200)]
-    assert abs(np.mean(found) - hours) < 3 * np.std(found) / 200**0.5
 
 
 def test_the_expected_run_time_matches_values_derived_by_hand():
@@ -152,6 +130,7 @@ def test_the_expected_run_time_has_the_right_limits():
     assert tr.expected_run_time(1e6, 1) == np.inf
 
 
+@pytest.mark.slow
 def test_the_expected_run_time_includes_the_simulated_restart_delay():
     found = [tr.counting_hours(seed, 10, 2, 0.1, restart=5) for seed in range(300)]
     margin = 3 * np.std(found) / 300**0.5

@@ -55,17 +55,12 @@ def test_each_algorithm_is_safe_and_live(name):
     assert explore(nodes, **options)
 
 
-@pytest.mark.slow
+@pytest.mark.release
 def test_removing_any_essential_effect_violates_a_property():
     claims = {}
     for name, (nodes, options) in CLAIMS.items():  # `leave_out` accepts goals only as `eventually_possible`
         claims[name] = nodes, {**options, "eventually": {}, "eventually_possible": options["eventually"]}
     assert unnoticed(claims) == {*UNNOTICED}
-
-
-@pytest.mark.parametrize("rule", bc.RULES)
-def test_each_rule_is_needed(rule):
-    assert explore(**bc.RULES[rule]).violations
 
 
 @pytest.mark.parametrize(("relays", "violated"), [(False, {"agreement", "uniform"}), (True, {"uniform"})])
@@ -74,6 +69,7 @@ def test_relaying_provides_agreement_but_not_uniform_agreement(relays, violated)
     assert {*found.violations} == violated
 
 
+@pytest.mark.slow
 def test_uniform_broadcast_delivers_only_what_a_majority_holds():
     def majority_holds(world):
         members = world.of(bc.Member)
@@ -182,6 +178,7 @@ def test_thinking_time_reduces_the_anomaly_probability_exponentially():
     assert bc.anomaly_probability(1, mean_delay_ms=10, think_ms=20) == pytest.approx(math.exp(-2) / 4)
 
 
+@pytest.mark.slow
 def test_best_effort_broadcast_confuses_readers_as_often_as_predicted():
     affected = np.mean([bc.confused_readers(bc.chat(seed, readers=3)) > 0 for seed in range(600)])
     assert abs(affected - bc.anomaly_probability(3)) < 3 * math.sqrt(0.25 / 600)

@@ -29,6 +29,7 @@ def test_a_very_slow_follower_costs_as_much_as_a_missing_one() -> None:
     assert with_slow_follower == pytest.approx(consensus.commit_latency(2).quantile(0.99), rel=1e-3)
 
 
+@pytest.mark.slow
 def test_the_median_and_p99_of_commit_latency_match_raft() -> None:
     nodes = consensus.cluster(3, range(400), every=0.02)
     samples = np.concatenate([consensus.commit_latencies_ms(consensus.run(nodes, seed, until=9)) for seed in (7, 8)])
@@ -66,6 +67,7 @@ def test_no_read_is_stale_with_intersecting_quorums_or_after_an_infinite_wait() 
     assert voting.stale_read_probability(4, 2, 3) == voting.stale_read_probability(3, 1, 1, math.inf) == 0
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("quorums", [(3, 1, 2), (3, 2, 1), (5, 1, 1)])
 def test_the_stale_read_probability_matches_the_register(quorums: tuple[int, int, int]) -> None:
     reads = np.concatenate([voting.reload_page(seed, voting.NoWriteBackClient, *quorums) for seed in range(5)])
@@ -83,6 +85,7 @@ def test_the_split_vote_probability_matches_hand_calculations(
     assert leader_election.split_vote_probability(spread_ms, request_ms, servers) == pytest.approx(expected)
 
 
+@pytest.mark.slow
 def test_the_split_vote_probability_matches_elections_among_five_raft_servers() -> None:
     splits = sum(leader_election.elections(seed, 20, count=5)[0] > 1 for seed in range(120))
     assert abs(Estimate.of_proportion(splits, 120).z(leader_election.split_vote_probability(20, 6, 5))) < 3.5

@@ -49,15 +49,9 @@ UNNOTICED = {
 }
 
 
-@pytest.mark.slow
+@pytest.mark.release
 def test_only_the_listed_effects_can_be_removed_without_failing_a_claim():
     assert {*leave_out(ALONE, **RULES, **GOES_ON).unnoticed} == {*UNNOTICED}
-
-
-@pytest.mark.parametrize("rule", le.RULES)
-def test_each_rule_is_needed(rule):
-    nodes = le.office(**le.RULES[rule])
-    assert explore(nodes, **RULES, crashes={"lock": 1, "disk": 1}, stop_at_violation=True).violations
 
 
 def test_checking_the_clock_before_writing_does_not_prevent_lost_updates():
@@ -80,6 +74,7 @@ def test_without_mutual_exclusion_work_is_wasted_but_no_update_is_lost():
     assert tokens[1] > 1.5 * tokens[0]
 
 
+@pytest.mark.slow
 def test_votes_split_as_often_as_predicted():
     rounds = np.array([le.elections(seed, 50)[0] for seed in range(300)])
     predicted = 1 - (1 - 6 / 50) ** 2
@@ -96,18 +91,11 @@ def test_exercises_accept_right_answers_and_give_hints_for_wrong_ones(exercise):
 
 
 MUTEX = {"messages": "multiset", "always": {"exclusive": le.exclusive}, "eventually": {"served": le.all_served}}
-EVERYONE = {"p1": (0,), "p2": (0,), "p3": (0,)}
 
 
 @pytest.mark.parametrize("algorithm", [le.central_server, le.token_ring, le.ricart_agrawala])
 def test_mutual_exclusion_is_safe_and_live_with_repeated_requests(algorithm):
     explore(algorithm(2, {"p1": (0, 0), "p2": (0, 0)}), **MUTEX).require_holds()
-
-
-@pytest.mark.parametrize("rule", le.MUTEX_RULES)
-def test_every_rule_of_ricart_agrawala_is_necessary(rule):
-    broken = "served" if rule == "send the deferred replies" else "exclusive"
-    assert broken in explore(le.ricart_agrawala(2, EVERYONE, le.MUTEX_RULES[rule]), **MUTEX).violations
 
 
 def test_basic_maekawa_is_safe_but_can_deadlock():

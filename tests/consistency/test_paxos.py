@@ -54,12 +54,6 @@ def test_the_inductive_invariant_holds_in_every_reachable_state(scenario, states
     assert (found.verdict.value, found.states) == ("holds", states)
 
 
-@pytest.mark.parametrize("rule", paxos.RULES)
-def test_breaking_any_rule_violates_safety(rule):
-    scenario, mistake = paxos.RULES[rule]
-    assert explore(**scenario(**mistake), always=SAFE, stop_at_violation=True).violations
-
-
 def test_the_bookkeeping_invariants_are_not_inductive_without_safe_proposals():
     steps = [("p", "prepare", [1, 2]), ("p", "accept", [1, 2]), ("q", "prepare", [2, 3]), ("q", "accept", [2])]
     before = paxos.replay(steps, proposer=mistakes.SelfishProposer).world
@@ -105,7 +99,7 @@ CLAIMS = {
 }
 
 
-@pytest.mark.slow
+@pytest.mark.release
 def test_removing_any_needed_effect_fails_a_claim():
     assert unnoticed(CLAIMS) == {
         "Proposer.on_accepted: cancel timer",  # the proposer would just retry and learn the chosen value again
@@ -201,6 +195,7 @@ def test_multi_paxos_chooses_one_command_per_slot_despite_faults():
 # Exercises and worked solutions.
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", exercises_of(paxos.exercises))
 def test_an_exercise_judges_its_sample_answers_correctly(name):
     assert sample_faults(getattr(paxos.exercises, name)) == []

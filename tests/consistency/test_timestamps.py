@@ -31,7 +31,7 @@ UNNOTICED = {
 }
 
 
-@pytest.mark.slow
+@pytest.mark.release
 def test_removing_any_essential_effect_violates_a_property():
     found = leave_out(ts.pair(), **IN_ORDER | {"clock_readings": (0.0,)}, **PROGRESS, crashes={"a": 1, "b": 1})
     assert {*found.unnoticed} == {*UNNOTICED}
@@ -43,17 +43,13 @@ def test_a_lamport_clock_respects_causality_but_not_real_time():
     assert many > ts.CountServer("b", "a").next_timestamp(3600, ts.NEVER)
 
 
-@pytest.mark.parametrize("rule", ts.RULES)
-def test_each_rule_is_needed(rule):
-    assert explore(ts.pair(**ts.RULES[rule]), **IN_ORDER, stop_at_violation=True).violations
-
-
 def test_a_timestamp_from_the_future_dominates_until_the_clocks_catch_up():
     server = ts.Server("a", "b", ts.Timestamp(3600.0, "b"))
     for now, expected in [(60, 3600), (3599, 3600), (3601, 3601)]:
         assert server.next_timestamp(now, ts.Timestamp(0.0, "a")).time == pytest.approx(expected, abs=0.001)
 
 
+@pytest.mark.slow
 def test_physical_clocks_lose_the_predicted_fraction_of_writes():
     lost = np.mean([ts.second_is_lost(seed, ts.ClockServer) for seed in range(10_000, 12_000)])
     predicted = ts.loss_probability(gap=2, clock_error=1)

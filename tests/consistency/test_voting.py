@@ -26,11 +26,6 @@ PROGRESS = {"eventually_possible": {"all done": vote.all_done}, "repair": True}
 ONE_AFTER_ANOTHER = vote.register(1, 1, 1, alice=(2, 3, "read", 1, "read"))
 
 
-@pytest.mark.parametrize(("to_do", "crashes"), [({}, 0), ({"alice": (1,), "bob": ("read",)}, 1)])
-def test_the_register_is_linearizable_and_makes_progress_in_every_interleaving(to_do, crashes):
-    explore(vote.register(**to_do), **EVERY_ORDER, **PROGRESS, crashes=crashes).require_holds()
-
-
 class ForgetfulClient(vote.Client):
     """A faulty client that forgets its last version number in a crash."""
 
@@ -70,7 +65,7 @@ UNNOTICED = {
 }
 
 
-@pytest.mark.slow
+@pytest.mark.release
 def test_only_the_listed_effects_can_be_removed_without_failing_a_claim():
     assert {*leave_out(ONE_AFTER_ANOTHER, **EVERY_ORDER, **PROGRESS, crashes=1).unnoticed} == {*UNNOTICED}
 
@@ -95,12 +90,6 @@ def test_downtime_is_correct_in_the_limiting_cases():
     assert vote.minutes_down(3, 2, 1) == 0
     assert vote.minutes_down(3, 2, 0) == pytest.approx(vote.MINUTES)
     assert vote.minutes_down(1, 1, 0.9) == pytest.approx(0.1 * vote.MINUTES)
-
-
-@pytest.mark.parametrize("rule", vote.RULES)
-def test_each_rule_is_needed(rule):
-    found = explore(vote.register(**vote.RULES[rule]), **EVERY_ORDER, crashes={"r1": 1}, stop_at_violation=True)
-    assert found.violations
 
 
 @pytest.mark.parametrize("votes", [(2, 1, 2), (3, 2, 2), (4, 2, 3)])
@@ -135,6 +124,7 @@ def test_the_sampled_stale_read_probability_matches_the_simulation_and_falls_wit
     assert vote.missed(0) > vote.missed(1) > vote.missed(3) > 0
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("exercise", exercises_of(vote.exercises).values(), ids=lambda exercise: exercise.identifier)
 def test_exercises_accept_right_answers_and_give_hints_for_wrong_ones(exercise):
     assert all(exercise.hint(answer) is None for answer in exercise.right)

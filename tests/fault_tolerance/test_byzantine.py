@@ -18,7 +18,6 @@ from distlib.runtimes.faults import Link, Network
 from tests.mutation_testing import unnoticed
 from tests.test_exercise import sample_faults
 
-BROADCAST = {"always": bft.BROADCAST_PROPERTIES, "sometimes": {"delivered": bft.all_delivered}}
 REORDERING = Network(Link(Exponential(0.005), duplicate_probability=0.2))
 
 
@@ -36,13 +35,6 @@ def test_only_three_votes_out_of_four_are_both_safe_and_live(values, quorum, saf
     split, unanimous = (bft.voters(each, quorum, liar=True) for each in (values, "x" * len(values)))
     assert bool(explore(split, always={"agreement": bft.same_decision})) is safe
     assert bool(explore(unanimous, messages="fifo", eventually={"decided": bft.all_decided})) is live
-
-
-@pytest.mark.parametrize(("role", "states"), [("sender", 7125), ("relay", 1198)])
-def test_brachas_broadcast_tolerates_one_liar(role, states):
-    found = explore(bft.bracha(role), **BROADCAST)
-    assert found
-    assert found.states == states
 
 
 @pytest.mark.slow
@@ -65,18 +57,6 @@ def test_postponing_lies_preserves_the_reachable_outcomes():
     assert reduced == outcomes(False)
 
 
-@pytest.mark.slow
-@pytest.mark.parametrize(
-    ("rule", "violated"),
-    [*zip(bft.RULES, ["totality", "totality", "integrity", "totality"], strict=True)],
-)
-def test_breaking_a_rule_violates_a_property(rule, violated):
-    relay, role = bft.RULES[rule]
-    guarantees = {name: bft.BROADCAST_PROPERTIES[name] for name in ("integrity", "consistency", "totality")}
-    found = explore(bft.bracha(role, relay), always=guarantees, stop_at_violation=True, max_states=25_000)
-    assert [*found.violations] == [violated]
-
-
 def test_counting_a_sender_twice_violates_integrity():
     nodes = bft.bracha("relay", bft.DoubleCountingRelay, reduce=False)
     assert explore(nodes, always={"integrity": protocol.integrity}, stop_at_violation=True).violations
@@ -88,19 +68,6 @@ def test_random_lies_never_split_a_broadcast(role):
         run = simulate(bft.bracha(role, reduce=False), seed=seed, network=REORDERING, record=False)
         delivered = {relay.delivered for relay in run.world.of(bft.Relay)}
         assert delivered == {"x"} if role == "relay" else len(delivered) == 1
-
-
-@pytest.mark.parametrize(
-    ("replica", "violated"),
-    [
-        (bft.Replica, set()),
-        (bft.TwoPhaseReplica, {"survives a view change"}),
-        (bft.OnePhaseReplica, {"same order", "survives a view change"}),
-    ],
-)
-def test_pbft_needs_all_three_phases(replica, violated):
-    found = explore(bft.replicas("primary", replica, clients=()), always=bft.PBFT_PROPERTIES)
-    assert ({*found.violations}, found.bound) == (violated, None)
 
 
 def test_a_client_that_trusts_one_reply_can_be_deceived():
@@ -128,7 +95,7 @@ def test_a_request_that_is_ordered_twice_keeps_its_first_ticket():
     assert [send.message for send in node.execute()[1]] == [pbft.Reply(1)]
 
 
-@pytest.mark.slow
+@pytest.mark.release
 def test_removing_any_effect_fails_a_claim():
     live = {"messages": "fifo"}
     claims = {

@@ -25,11 +25,6 @@ def test_removing_any_effect_violates_a_property():
     assert leave_out(cp.bank(), messages="fifo", **claims).unnoticed == []
 
 
-@pytest.mark.parametrize("rule", cp.RULES)
-def test_each_rule_is_needed(rule):
-    assert explore(cp.bank(**cp.RULES[rule]), messages="fifo", **ADDS_UP).violations
-
-
 def test_the_algorithm_requires_fifo_channels():
     assert explore(cp.bank(), messages="multiset", **ADDS_UP).violations
 

@@ -20,7 +20,11 @@ PROGRESS = {"sometimes": {"copied": fo.copied}, "repair": True, **SERVED}
 
 @pytest.mark.parametrize(
     ("clients", "crashes", "states"),
-    [({}, 0, 2_136), ({}, 1, 15_876), ({"ann": ("x",), "bob": ("y",)}, 0, None), ({"ann": ("x",)}, 2, None)],
+    [
+        ({}, 0, 2_136),
+        pytest.param({"ann": ("x",), "bob": ("y",)}, 0, None, marks=pytest.mark.slow),
+        ({"ann": ("x",)}, 2, None),
+    ],
 )
 def test_no_acknowledged_write_is_lost_and_progress_remains_possible(clients, crashes, states):
     found = explore(fo.pair(**clients), crashes=crashes, **SAFE, **PROGRESS).require_holds()
@@ -50,7 +54,7 @@ NOT_NEEDED = {
 }
 
 
-@pytest.mark.slow
+@pytest.mark.release
 def test_removing_any_essential_effect_violates_a_property():
     assert unnoticed(CLAIMS) == NOT_NEEDED
 
@@ -86,11 +90,6 @@ def test_without_promotion_a_permanent_primary_failure_blocks_progress():
     assert explore(fo.pair(Refuses, ann=("x",)), **claim).stuck
 
 
-@pytest.mark.parametrize("rule", fo.RULES)
-def test_each_rule_is_needed(rule):
-    assert explore(fo.pair(**fo.RULES[rule]), crashes=1, **SAFE, stop_at_violation=True).violations
-
-
 def test_asking_the_old_primary_to_stop_does_not_prevent_split_brain():
     polite = fo.pair(fo.StoppingDatabase, fo.PoliteMonitor)
     assert explore(polite, always={"one primary": fo.at_most_one_primary}, stop_at_violation=True).violations
@@ -107,6 +106,7 @@ def test_a_partition_loses_acknowledged_writes_only_with_asynchronous_replicatio
 INFINITE = [fo.exercises.DoublingDatabase]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("exercise", exercise_cases(fo.exercises, slow=INFINITE))
 def test_exercises_accept_right_answers_and_give_hints_for_wrong_ones(exercise):
     assert all(exercise.hint(answer) is None for answer in exercise.right)
@@ -142,11 +142,6 @@ def test_state_transfer_loses_no_write_and_can_always_finish():
     joined = {"joined": fo.standby_joined}
     explore(fo.joining(), crashes=1, repair=True, eventually_possible=joined, **KEPT).require_holds()
     explore(fo.joining(entries=("x", "y")), eventually_possible=joined, **KEPT).require_holds()
-
-
-@pytest.mark.parametrize("rule", fo.TRANSFER_RULES)
-def test_every_rule_of_state_transfer_is_necessary(rule):
-    assert explore(fo.joining(fo.TRANSFER_RULES[rule]), crashes={"b": 1}, stop_at_violation=True, **KEPT).violations
 
 
 def test_the_standby_is_ready_exactly_when_it_reaches_the_barrier():

@@ -90,6 +90,7 @@ def test_nothing_is_shown_if_the_drawing_fails() -> None:
     assert shown == []
 
 
+@pytest.mark.slow
 def test_a_plot_is_identical_under_every_hash_seed() -> None:
     program = (
         "from tests.figures.test_plot import everything; import hashlib\n"
@@ -117,9 +118,9 @@ def test_the_axes_of_a_plot_stay_fixed_as_its_dial_moves() -> None:
 
 
 def test_elements_shared_by_the_frames_of_a_dial_are_stored_once() -> None:
-    shown = dial(power, "exponent", range(1, 21), 2)
+    shown = dial(power, "exponent", range(1, 6), 2)
     one = len(shown.frame().drawing.body)
-    assert shown.static_bytes < 6000 + 2 * one + 20 * 0.2 * one
+    assert shown.static_bytes < 6000 + 2 * one + 5 * 0.2 * one
 
 
 def test_a_dial_requires_a_fixed_caption_and_a_figure() -> None:

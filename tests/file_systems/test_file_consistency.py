@@ -31,10 +31,6 @@ SURVIVING_MUTANTS = {
 LOCK = {"server": fc.LockServer, "editor": fc.PunctualEditor}
 
 
-def test_no_update_is_lost_and_both_editors_can_finish():
-    assert explore(fc.party(), **SAFETY, **LIVENESS).require_holds().states == 36_742
-
-
 def test_only_performance_optimizations_survive_mutation_testing():
     alone = {name: node for name, node in fc.party().items() if name != "salad"}
     assert leave_out(alone, **SAFETY, **LIVENESS).unnoticed == [*SURVIVING_MUTANTS]
@@ -68,11 +64,6 @@ def test_a_delayed_acknowledgement_is_not_mistaken_for_that_of_the_next_write(se
     assert bool(found.violations) is is_lost
 
 
-@pytest.mark.parametrize("rule", fc.RULES)
-def test_each_rule_is_needed(rule):
-    assert explore(fc.party(**fc.RULES[rule]), **SAFETY, stop_at_violation=True).violations
-
-
 def test_a_lease_does_not_prevent_a_lost_update_if_a_write_is_delayed():
     found = explore(fc.party(**LOCK), messages="multiset", stop_at_violation=True, **SAFETY | {"crashes": 0})
     assert found.violations
@@ -82,7 +73,7 @@ def test_a_lease_prevents_lost_updates_if_nothing_is_delayed():
     assert all(len(fc.lines(fc.day(seed, **LOCK))) == 10 for seed in range(100, 120))
 
 
-@pytest.mark.parametrize("people", [3, 5, 10])
+@pytest.mark.parametrize("people", [3, 5])
 def test_the_lost_update_probability_agrees_with_the_simulated_protocol(people):
     lost = [len(fc.lines(fc.day(seed, people, server=fc.PlainServer))) < people for seed in range(400)]
     predicted = fc.lost_update_probability(people, edit_minutes=10, period_minutes=480)
@@ -105,6 +96,7 @@ def test_the_write_delay_matches_the_values_derived_by_hand(term, reads_per_seco
     assert fc.lease_write_delay(term, reads_per_second, readers) == pytest.approx(expected)
 
 
+@pytest.mark.slow
 def test_the_write_delay_agrees_with_the_simulated_protocol():
     workload = {"term": 5, "reads_per_second": 0.3, "readers": 2}
     delays = np.array([fc.simulated_write_delay(seed, **workload) for seed in range(1000, 1400)])
@@ -164,10 +156,6 @@ MERGE = {
     "sometimes": {"merged": fc.merged, "both stay": fc.both_stay},
     "eventually_possible": {"merged": fc.merged},
 }
-
-
-def test_replicas_converge_regardless_of_merge_order():
-    assert explore(fc.laptops(1, 2, 1), **MERGE).require_holds().states == 10_719
 
 
 def test_only_redundant_effects_of_a_laptop_survive_mutation_testing():

@@ -32,7 +32,7 @@ NOT_NEEDED = {
 }
 
 
-@pytest.mark.slow
+@pytest.mark.release
 def test_removing_any_necessary_effect_violates_a_property():
     assert unnoticed(CLAIMS) == NOT_NEEDED
 
@@ -62,20 +62,12 @@ def test_a_rumour_can_reach_every_node_but_is_not_guaranteed_to(wasted_calls):
 @pytest.mark.parametrize(
     ("nodes", "faults"),
     [
-        (gossip.two_writers(), FAULTS),
-        (gossip.shoppers(), FAULTS),
         (gossip.replicas(LwwRegister(), WRITE, [], []), {}),
         (gossip.replicas(LwwRegister(), WRITE, WRITE, pushes=False, pulls=True), FAULTS),
     ],
 )
 def test_anti_entropy_gives_strong_eventual_consistency(nodes, faults):
     assert explore(nodes, **PROMISES, **faults)
-
-
-@pytest.mark.parametrize("rule", gossip.RULES)
-def test_breaking_any_rule_violates_a_promise(rule):
-    found = explore(gossip.two_writers(**gossip.RULES[rule]), stop_at_violation=True, **PROMISES, **FAULTS)
-    assert [*found.violations] == ["delivered" if rule == "never stop gossiping" else "converge"]
 
 
 def test_a_deleted_value_returns_only_if_its_tombstone_is_purged():

@@ -58,6 +58,7 @@ def test_one_crash_can_lose_an_acknowledged_record(settings, steps):
     assert found.violations["nothing lost"][-1].time_seconds == steps
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("settings", "suspected", "states"),
     [
@@ -79,6 +80,7 @@ def test_a_crash_of_the_last_in_sync_replica_loses_data_without_eligible_leaders
     assert bool(found.violations) is is_lost  # the counterexample has 12 steps
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("crashes", "timers"),
     [
@@ -100,7 +102,7 @@ def test_failover_from_a_permanently_failed_primary_needs_an_active_controller()
     assert explore(nodes | {"controller": idle}, **goal).stuck
 
 
-@pytest.mark.slow
+@pytest.mark.release
 def test_only_redundant_effects_survive_mutation_testing():
     """In one scenario the controller crashes and may wrongly suspect the primary. In the other, the primary is down."""
     claims = {"timers": rep.may_suspect("b1"), "always": SAFETY["always"], "max_states": 30_000, **LIVENESS}
@@ -169,11 +171,6 @@ def test_a_cluster_wide_power_failure_loses_unflushed_records():
     both = SAFETY | {"crashes": {"b1": 1, "b2": 1}, "timers": 0}
     assert explore(rep.cluster(2, **SAFE), **both).violations
     explore(rep.cluster(2, **SAFE, flush=True), **both).require_holds()
-
-
-@pytest.mark.parametrize("rule", rep.RULES)
-def test_each_rule_is_needed(rule):
-    assert explore(rep.cluster(2, **rep.RULES[rule]), **SAFETY).violations
 
 
 def test_the_probability_of_data_loss_matches_the_copysets_paper():

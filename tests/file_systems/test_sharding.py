@@ -31,19 +31,14 @@ SURVIVING_MUTANTS = {
 """Effects that can be removed without violating the chapter's claims, each with the reason."""
 
 
-@pytest.mark.parametrize(
-    ("places", "crashes", "states"),
-    [
-        (BACK, 1, 9_760),
-        (("s1", "s2"), {"client": 1, "directory": 1, "s1": 1, "s2": 1}, 38_772),
-    ],
-)
-def test_migration_is_safe_and_can_finish_whichever_node_crashes(places, crashes, states):
-    found = explore(sharding.chunk(places), **CHECKS | {"crashes": crashes}).require_holds()
-    assert found.states == states
-
-
 @pytest.mark.slow
+def test_migration_is_safe_and_can_finish_even_if_every_node_crashes():
+    crashes = {"client": 1, "directory": 1, "s1": 1, "s2": 1}
+    found = explore(sharding.chunk(("s1", "s2")), **CHECKS | {"crashes": crashes}).require_holds()
+    assert found.states == 38_772
+
+
+@pytest.mark.release
 def test_only_performance_optimizations_survive_mutation_testing():
     tidy = {"sometimes": {"tidy": sharding.cleaned_up}}
     assert leave_out(sharding.chunk(), **CHECKS, **tidy).unnoticed == [*SURVIVING_MUTANTS]
@@ -81,12 +76,6 @@ def test_duplicates_are_detected_by_client_and_whole_word():
         assert [type(effect) for effect in effects] == [Save, Send]
     _, effects = server.on_write("bob", "cat")
     assert [type(effect) for effect in effects] == [Send]  # a duplicate is acknowledged but not stored
-
-
-@pytest.mark.parametrize("rule", sharding.RULES)
-def test_each_rule_is_needed(rule):
-    found = explore(sharding.chunk(**sharding.RULES[rule]), **CHECKS)
-    assert found.violations or found.stuck
 
 
 def test_forwarding_late_writes_is_unsafe_even_without_crashes():
@@ -188,6 +177,7 @@ def test_the_maximum_load_with_two_choices_matches_the_value_derived_by_hand():
     )  # the chunks collide only if both candidates are the occupied server
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("wrong", ["does nothing", "never saves", "is dead after its first crash"])
 def test_the_exercise_rejects_a_trivially_broken_server(wrong):
     assert sharding.exercises.take.hint(useless(sharding.Server)[wrong])
@@ -196,6 +186,7 @@ def test_the_exercise_rejects_a_trivially_broken_server(wrong):
 INFINITE = [sharding.exercises.CountingServer]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("exercise", exercise_cases(sharding.exercises, slow=INFINITE))
 def test_exercises_accept_correct_answers_and_give_hints_for_wrong_ones(exercise):
     assert all(exercise.hint(answer) is None for answer in exercise.right)

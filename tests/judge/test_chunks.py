@@ -38,6 +38,7 @@ def long_history(count: int) -> Iterator[Operation]:
         yield Operation(place % 5, asked, result, place, place + 4.5)
 
 
+@pytest.mark.slow
 def test_memory_does_not_grow_with_the_square_of_the_length() -> None:
     most = []
     for count in (2_000, 8_000):

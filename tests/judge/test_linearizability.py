@@ -212,7 +212,13 @@ def crowd(name: str, clients: int, each: int) -> History:
 
 
 @pytest.mark.parametrize(
-    ("name", "clients", "each"), [("queue", 5, 60), ("register", 20, 30), ("queue", 50, 40), ("text", 50, 40)]
+    ("name", "clients", "each"),
+    [
+        ("queue", 5, 60),
+        ("register", 20, 30),
+        pytest.param("queue", 50, 40, marks=pytest.mark.slow),
+        pytest.param("text", 50, 40, marks=pytest.mark.slow),
+    ],
 )
 def test_distinct_values_need_no_backtracking_however_many_clients(name: str, clients: int, each: int) -> None:
     history = crowd(name, clients, each)
@@ -232,6 +238,7 @@ def test_a_coarse_clock_does_not_hide_a_violation_of_program_order() -> None:
     assert check_linearizable(coarse, queue(), budget=2 * len(fine)).answer == YES
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("together", [True, False])
 def test_thousands_of_additions_to_a_set_and_one_read_take_little_memory(together: bool) -> None:
     count = 2000

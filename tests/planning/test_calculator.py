@@ -68,6 +68,7 @@ def test_both_ends_of_every_slider_give_a_picture() -> None:
             assert "<svg" in widget.set(**{label: value})
 
 
+@pytest.mark.slow
 def test_the_static_page_is_small_and_most_of_its_settings_are_possible() -> None:
     figure = calculator()
     summaries = [figure.summary(**settings) for settings in figure]

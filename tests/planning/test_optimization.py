@@ -90,6 +90,7 @@ def test_the_placement_search_matches_brute_force(seed, regions, count, jitter, 
     assert [each.downtime_minutes for each in found] == approx([each[1] for each in expected])
 
 
+@pytest.mark.slow
 def test_choosing_five_of_fifteen_sites_trades_latency_for_downtime():
     system = random_sites(0, 13, 2, jitter=True)
     found = system.best_placements(5, {"r0": 1})

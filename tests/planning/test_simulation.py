@@ -64,6 +64,7 @@ def assert_agreement(protocol: str, system: Deployment, client: str, samples: in
         assert contains(Estimate.of_quantile(latencies, level, CONFIDENCE), model.quantile(level)), level
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("protocol", PROTOCOLS)
 def test_each_protocol_agrees_with_the_model_at_the_median_and_the_p99(protocol: str) -> None:
     assert_agreement(protocol, SMALL, "west", 1000)
@@ -93,7 +94,7 @@ def test_parallel_writes_take_a_slow_leader_disk_off_the_critical_path() -> None
         assert observed.high < SLOW_LEADER.raft_latency("client", "east/1", leader_saves_first=True).quantile(level)
 
 
-@pytest.mark.slow
+@pytest.mark.release
 @pytest.mark.parametrize(
     ("protocol", "changes", "client"),
     [

@@ -20,7 +20,9 @@ def points(given):
     return sum(result.points for result in judge(given, NAME, 7))
 
 
-@pytest.mark.parametrize("name", SUBJECTS)
+@pytest.mark.parametrize(
+    "name", [pytest.param(name, marks=[] if name == NAME else [pytest.mark.slow]) for name in SUBJECTS]
+)
 def test_an_exam_has_ten_distinct_mutants_of_which_three_to_six_are_faulty(name):
     servers = ten(name, 7)
     assert len({server.lacks for server in servers}) == 10
@@ -30,6 +32,7 @@ def test_an_exam_has_ten_distinct_mutants_of_which_three_to_six_are_faulty(name)
     assert {result.says for result in judge(promise, name, 7)} == {"correct"}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", [name for name, subject in SUBJECTS.items() if subject.nodes is None])
 def test_the_model_checker_agrees_with_every_listed_verdict_and_each_unsafe_change_ends_in_harm(name):
     topic, _, invariant, _ = SUBJECTS[name]
@@ -74,6 +77,7 @@ def test_a_weak_invariant_gets_partial_credit_and_a_counterexample():
     assert missed.picture()
 
 
+@pytest.mark.slow
 def test_submitted_files_are_graded_and_one_that_exits_scores_no_points(tmp_path):
     right, ends = tmp_path / "ann.py", tmp_path / "bob.py"
     right.write_text("from distlib.transactions.two_phase_commit import all_or_nothing as holds", "utf-8")

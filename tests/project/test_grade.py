@@ -42,6 +42,7 @@ def test_the_scripts_for_the_course_platforms_have_unix_line_endings(grader):
         assert b"\r" not in (grader / name).read_bytes()
 
 
+@pytest.mark.slow
 @pytest.mark.skipif(os.name != "posix", reason="Gradescope's entry point is a shell script")
 def test_the_gradescope_archive_runs_and_writes_results(grader, tmp_path):
     with ZipFile(f"{grader}.zip") as archive:

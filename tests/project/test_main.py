@@ -10,6 +10,7 @@ from distlib.project.store import PROJECT
 from tests.project.grading import run_grader
 
 
+@pytest.mark.slow
 def test_a_missing_file_is_created_from_the_skeleton_and_scores_no_points(tmp_path):
     path, results = tmp_path / "my_store.py", tmp_path / "results.json"
     judged = run_grader(path, "--results", str(results))

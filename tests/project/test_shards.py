@@ -31,6 +31,7 @@ def test_each_migration_bug_is_caught_and_diagnosed(server):
     assert moving.MISTAKES[server] in failed.says
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("server", swapping.MISTAKES, ids=lambda server: server.__name__)
 def test_each_transaction_bug_is_caught_and_diagnosed(server):
     failed = first_wrong(server, swaps, crosses)

@@ -52,7 +52,9 @@ def run(*command: str) -> subprocess.CompletedProcess[str]:
     return subprocess.run([sys.executable, *command], cwd=ROOT, capture_output=True, encoding="utf-8", check=False)
 
 
-@pytest.mark.parametrize("has_fork", [True, False] if hasattr(os, "fork") else [False])
+@pytest.mark.parametrize(
+    "has_fork", [True, pytest.param(False, marks=pytest.mark.slow)] if hasattr(os, "fork") else [False]
+)
 def test_a_correct_store_stays_linearizable_when_its_leaders_are_killed(has_fork, tmp_path, monkeypatch):
     if not has_fork:
         hide_posix(tmp_path, monkeypatch)

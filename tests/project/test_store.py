@@ -36,33 +36,31 @@ def step_of(part):
     return part if isinstance(part, int) else STEP_OF[part]
 
 
-def slow_except_one_per_step(parts):
+def for_release_except_one_per_step(parts):
     """Return test parameters for wrong stores, given the step or check that must catch each one.
 
-    The first store for each step is in the default run, and the others are marked as slow.
+    The first store for each step is in the default run, and the others are left to the release tests.
     """
     parameters, covered = [], set()
     for name, part in parts.items():
         step = step_of(part)
-        parameters.append(pytest.param(name, marks=[pytest.mark.slow] if step in covered else []))
+        parameters.append(pytest.param(name, marks=[pytest.mark.release] if step in covered else []))
         covered.add(step)
     return parameters
 
 
-@pytest.mark.parametrize(
-    "style",
-    [
-        pytest.param(path.stem, marks=[] if path.stem == COMPLETE_STORE else [pytest.mark.slow])
-        for path in sorted(STORES.glob("*.py"))
-    ],
-)
+STYLES = {path.stem: [pytest.mark.release] for path in sorted(STORES.glob("*.py"))}
+STYLES |= {"one_class": [], COMPLETE_STORE: [pytest.mark.slow]}
+
+
+@pytest.mark.parametrize("style", [pytest.param(style, marks=marks) for style, marks in STYLES.items()])
 def test_correct_stores_pass_in_any_style(style):
     last = len(PROJECT.steps) if style == COMPLETE_STORE else 4
     checks = [check for step in range(1, last + 1) for check in scenarios_of(step)]
     assert first_failure(import_module(f"tests.project.stores.{style}"), checks) is None
 
 
-@pytest.mark.slow
+@pytest.mark.release
 def test_a_correct_store_gets_full_marks_with_the_random_search():
     results = PROJECT.judge(import_module(f"tests.project.stores.{COMPLETE_STORE}"))
     assert [result.says for _, result in results if not result.points] == []
@@ -71,7 +69,7 @@ def test_a_correct_store_gets_full_marks_with_the_random_search():
 
 @pytest.mark.parametrize(
     "server",
-    slow_except_one_per_step({server: part for server, (part, _) in MISTAKES.items()}),
+    for_release_except_one_per_step({server: part for server, (part, _) in MISTAKES.items()}),
     ids=lambda server: server.__name__,
 )
 def test_each_mistake_is_caught_in_its_step_and_diagnosed(server):
@@ -81,7 +79,9 @@ def test_each_mistake_is_caught_in_its_step_and_diagnosed(server):
     assert failed.picture()
 
 
-@pytest.mark.parametrize("name", slow_except_one_per_step({name: part for name, (*_, part, _) in CHANGED.items()}))
+@pytest.mark.parametrize(
+    "name", for_release_except_one_per_step({name: part for name, (*_, part, _) in CHANGED.items()})
+)
 def test_a_store_with_one_wrong_line_loses_points(name, monkeypatch):
     style, right, wrong, part, hint = CHANGED[name]
     says = first_failure(changed_store(style, right, wrong, monkeypatch), scenarios_of(part)).says
@@ -124,7 +124,7 @@ def test_reads_without_a_confirmation_get_nothing_for_step_6(monkeypatch):
     assert not any(points_of(given, scenarios_of(6)))
 
 
-@pytest.mark.slow
+@pytest.mark.release
 def test_mistakes_in_read_index_cost_no_points_in_steps_4_and_5(monkeypatch):
     right = SMALL_READ_QUORUM[0], " or self.now.term != self.term:", "if number == asked else names"
     wrong = SMALL_READ_QUORUM[1], ":", "if True else names"

@@ -134,7 +134,7 @@ class Validator(Node):
         return replace(self, phase=phase + 1, block=block, votes=frozenset()), tuple(sends)
 
 
-@pytest.mark.parametrize(("quorum", "forks"), [(3, True), (4, False)])
+@pytest.mark.parametrize(("quorum", "forks"), [(3, True), pytest.param(4, False, marks=pytest.mark.slow)])
 def test_five_validators_fork_if_two_quorums_share_only_the_liar(quorum, forks):
     names = [*"pqrs"]
     nodes = {name: Validator(tuple(other for other in names if other != name), quorum) for name in names}

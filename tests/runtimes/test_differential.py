@@ -201,9 +201,11 @@ def compare(seed):
     return applied
 
 
-@pytest.mark.parametrize(
-    "seeds", [range(20), pytest.param(range(20, 200), marks=pytest.mark.slow)], ids=["few", "many"]
-)
+FEW_SEEDS = 0, 1, 13, 28
+"""Small protocols that, between them, have a liar and reach every comparison."""
+
+
+@pytest.mark.parametrize("seeds", [FEW_SEEDS, pytest.param(range(200), marks=pytest.mark.slow)], ids=["few", "many"])
 def test_all_verbs_agree_on_random_protocols(seeds):
     applied = set()
     for seed in seeds:

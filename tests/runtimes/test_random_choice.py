@@ -57,6 +57,7 @@ def test_a_choice_does_not_shift_the_other_random_streams():
     assert runs[0].time_seconds == runs[1].time_seconds
 
 
+@pytest.mark.slow
 def test_gossip_reaches_a_thousand_simulated_nodes():
     names = tuple(map(str, range(1000)))
     nodes = {name: Gossip(names, name == "0") for name in names}

@@ -135,6 +135,7 @@ def test_an_edit_made_during_the_run_is_not_overwritten(tmp_path: Path, run: Run
     assert path.read_text(encoding="utf-8") == before + " "
 
 
+@pytest.mark.slow
 def test_a_cell_that_times_out_is_reported(tmp_path: Path, run: Run) -> None:
     path = tmp_path / "slow.ipynb"
     path.write_text(text_of(code("import time\ntime.sleep(60)")), encoding="utf-8")

@@ -121,6 +121,7 @@ def test_a_one_percent_change_in_a_figure_is_detected(draw: Any) -> None:
     assert difference(figure, shown(draw(-0.01))) != ""
 
 
+@pytest.mark.slow
 def test_nbval_tolerates_rounding_but_fails_on_a_real_change(tmp_path: Path) -> None:
     path = tmp_path / "chapter.ipynb"
     sources = {"print(12.3)": "12.4", "print('on time')": "too late"}

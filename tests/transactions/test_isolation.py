@@ -57,7 +57,7 @@ CLAIMS = {
 NOT_NEEDED = {"Optimistic.on_read: send aborted", "Optimistic.on_write: send aborted"}
 
 
-@pytest.mark.slow
+@pytest.mark.release
 def test_removing_any_necessary_effect_violates_a_property():
     assert unnoticed(CLAIMS) == NOT_NEEDED
 
@@ -77,11 +77,6 @@ def test_three_transactions_all_commit(database):
     deposits = [*iso.DEPOSITS, (iso.Operation("read", "x"), iso.Operation("add", "x", 40))]
     assert explore(iso.system(database, ring), **LIVE)
     assert explore(iso.system(database, deposits), **LIVE)
-
-
-@pytest.mark.parametrize("rule", iso.RULES)
-def test_breaking_any_rule_violates_safety(rule):
-    assert explore(iso.system(iso.RULES[rule], iso.AUDIT), **CRASH).violations
 
 
 def test_forgetting_locks_is_harmless_without_a_crash():

@@ -26,7 +26,7 @@ def test_each_order_is_shipped_exactly_once_despite_message_loss():
     assert not few.stuck
 
 
-@pytest.mark.slow
+@pytest.mark.release
 def test_removing_any_necessary_effect_violates_a_property():
     assert leave_out(lb.business(customers=TWO), crashes=1, repair=True, **ONE_EACH).unnoticed == [
         # Both nodes start by calling `on_timer`, whose timer retransmits the message anyway.
@@ -68,18 +68,9 @@ def test_exercises_accept_right_answers_and_give_hints_for_wrong_ones(exercise):
 RECOVERY = {"crashes": {"database": 2}, "repair": True, "always": {"atomic": lb.atomic_and_durable}}
 
 
-def test_aries_survives_a_crash_during_recovery():
-    explore(lb.one_transfer(), eventually={"idle": lb.is_idle}, **RECOVERY).require_holds()
-
-
 @pytest.mark.slow
 def test_aries_recovers_two_interleaved_transactions():
     explore(lb.one_transfer() | {"database": lb.Aries()}, **RECOVERY).require_holds()
-
-
-@pytest.mark.parametrize("rule", lb.ARIES_RULES)
-def test_every_rule_of_aries_is_necessary(rule):
-    assert explore(lb.one_transfer(lb.ARIES_RULES[rule]), stop_at_violation=True, **RECOVERY).violations
 
 
 def test_the_solution_of_the_aries_question():

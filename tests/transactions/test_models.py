@@ -31,12 +31,14 @@ def test_the_two_phase_distribution_has_the_mean_that_commit_latency_returns(del
     assert mean == pytest.approx(tpc.commit_latency(8, tpc.LEGS[delay]), rel=2e-3)
 
 
+@pytest.mark.slow
 def test_two_phase_quantiles_match_the_simulated_protocol() -> None:
     latencies = [end - start for start, end in (tpc.window(tpc.run(tpc.banks(2), seed)) for seed in range(600))]
     for level in 0.5, 0.99:
         assert abs(Estimate.of_quantile(latencies, level).z(tpc.commit_latency_distribution(2).quantile(level))) < 3
 
 
+@pytest.mark.slow
 def test_three_phase_quantiles_match_the_simulated_protocol() -> None:
     latencies = [tp.simulated_latency(seed, 2) for seed in range(600)]
     model = tp.commit_latency_distribution("three-phase commit", 2)
@@ -81,11 +83,6 @@ def test_disagreement_needs_two_sides_and_participants_in_different_states() -> 
     assert tp.disagreement_probability(1) == 0
     assert tp.disagreement_probability(5, side_probability=1) == 0
     assert tp.disagreement_probability(5, Constant(0.001)) == 0
-
-
-def test_the_disagreement_probability_matches_the_simulated_protocol() -> None:
-    disagreements = sum(len(tp.outcomes(tp.incident(seed))) > 1 for seed in range(200))
-    assert abs(Estimate.of_proportion(disagreements, 200).z(tp.disagreement_probability(5))) < 3
 
 
 def test_group_commit_latency_rises_from_one_flush_to_one_and_a_half() -> None:

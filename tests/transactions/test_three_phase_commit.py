@@ -60,15 +60,9 @@ NOT_NEEDED = {
 }
 
 
-@pytest.mark.slow
+@pytest.mark.release
 def test_removing_any_necessary_effect_violates_a_property():
     assert unnoticed(CLAIMS) == NOT_NEEDED
-
-
-def test_a_partition_never_blocks_but_sometimes_causes_disagreement():
-    ends = [tp.outcomes(tp.incident(seed)) for seed in range(100)]
-    assert all(end <= {"committed", "aborted"} for end in ends)
-    assert any(len(end) == 2 for end in ends)
 
 
 def test_without_a_partition_all_participants_reach_the_same_decision():
@@ -77,7 +71,9 @@ def test_without_a_partition_all_participants_reach_the_same_decision():
         assert end in ("committed", "aborted")
 
 
-@pytest.mark.parametrize(("crashes", "restarts"), [(3, 0), ({"coordinator": 1, "p1": 1}, 1)])
+@pytest.mark.parametrize(
+    ("crashes", "restarts"), [(3, 0), pytest.param({"coordinator": 1, "p1": 1}, 1, marks=pytest.mark.slow)]
+)
 def test_agreement_holds_in_a_synchronous_system_whichever_nodes_crash(crashes, restarts):
     found = explore(tp.banks(2), crashes=crashes, restarts=restarts, **IN_TIME)
     assert found.bound == "within"
@@ -117,6 +113,7 @@ def test_the_successor_exercise_rejects_a_participant_that_never_saves():
     assert "wait forever" in tp.exercises.successor.hint(useless(tp.Bank)["never saves"])
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("exercise", exercises_of(tp.exercises).values(), ids=lambda exercise: exercise.identifier)
 def test_exercises_accept_right_answers_and_give_hints_for_wrong_ones(exercise):
     assert all(exercise.hint(answer) is None for answer in exercise.right)

@@ -140,6 +140,7 @@ def test_commit_latency_rejects_an_invalid_number_of_participants(banks):
         tpc.commit_latency(banks, Exponential(0.001))
 
 
+@pytest.mark.slow
 def test_the_neighbour_exercise_accepts_an_alternative_solution_and_rejects_trivial_ones():
     class Writes(tpc.Bank):
         def on_ask(self, bank, transfer):

@@ -34,7 +34,7 @@ DESIGNS = {
         "{follower: previous}).replicate(follower)": "{follower: previous}), ()",
     },
 }
-EACH_DESIGN = [pytest.param(name, marks=[] if name == "sticky votes" else [pytest.mark.slow]) for name in DESIGNS]
+EACH_DESIGN = [pytest.param(name, marks=[] if name == "sticky votes" else [pytest.mark.release]) for name in DESIGNS]
 BUGS = {
     "no election restriction": (store.rivals, {"(self.last.term, self.last.index) > (last_term, last_index)": "False"}),
     "unconfirmed reads": (

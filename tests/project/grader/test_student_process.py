@@ -23,7 +23,7 @@ LIMITS_FILES = pytest.mark.skipif(sys.platform == "win32", reason="Windows has n
         ("import os; os._exit(0)", "exited the program"),
         pytest.param("return self, (Send(client, Answer(serial, [0] * 10**9)),)", "MemoryError", marks=LIMITS_MEMORY),
         ("return self, (Send(client, Answer(serial, 'a' * 10**6)),)", "grows without bound"),
-        ("while True: pass", "could not be graded"),
+        pytest.param("while True: pass", "could not be graded", marks=pytest.mark.slow),
         ("import time; time.sleep(0.02); return self, ()", "must not sleep"),
         pytest.param(
             "import tempfile; tempfile.TemporaryFile().write(b'a' * 10**6)",

@@ -82,7 +82,7 @@ def test_two_phase_commit_matches_the_manifest_of_its_specification() -> None:
         ("ChangRoberts", ChangRoberts(), None),
         ("AsynchInterface", AsynchInterface(), None),
         ("AlternatingBit", AlternatingBit(), AlternatingBit.within),
-        ("InnerFIFO", InnerFIFO(), InnerFIFO.within),
+        pytest.param("InnerFIFO", InnerFIFO(), InnerFIFO.within, marks=pytest.mark.slow),
     ],
 )
 def test_a_specification_has_the_published_number_of_states(

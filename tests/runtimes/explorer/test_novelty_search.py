@@ -58,7 +58,9 @@ def broken(nodes, rules, trace, claim):
     return not claim(play.world)
 
 
-@pytest.mark.parametrize("messages", ["set", "multiset", "fifo"])
+@pytest.mark.parametrize(
+    "messages", ["set", *(pytest.param(kind, marks=pytest.mark.slow) for kind in ("multiset", "fifo"))]
+)
 def test_novelty_search_finds_a_violation_that_breadth_first_search_misses_on_the_same_budget(messages):
     nodes, claims = climbers(), {"no two": no_two_at_the_top}
     explored = explore(nodes, always=claims, messages=messages, max_states=20_000)
