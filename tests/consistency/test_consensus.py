@@ -27,7 +27,6 @@ GOES_ON = SERVED | {"a new leader is elected": consensus.new_leader_elected}
 READ = ("add", 0)
 
 
-@pytest.mark.slow
 def test_servers_that_never_elect_a_new_leader_fail_the_chapters_claim():
     silent = explore(**consensus.morning(consensus.exercises.SilentServer), crashes=1, sometimes=GOES_ON)
     assert silent.unwitnessed == ("a new leader is elected",)

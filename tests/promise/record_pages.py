@@ -54,12 +54,12 @@ print(json.dumps([cell | {"runs": runs(cell)} for cell in json.load(sys.stdin)])
 
 
 def anchors():
-    """Return the anchors of each page's headings, claims and API entries, with their old spellings."""
+    """Return the anchors of each page's headings, claims, glossary terms and API entries, with their old spellings."""
     found = {}
     for path in sorted([*HTML.glob("book/**/*.html"), *HTML.glob("chapters/**/*.html")]):
         page = BeautifulSoup(path.read_text("utf-8"), "html.parser")
         targets = page.select("article :is(section, dt, [id^=claim-])[id], article section > span[id]")
-        # Sphinx numbers the glossary's terms by position, so their anchors identify nothing.
+        # Sphinx numbers a term that has no Latin letters by its position, so its anchor identifies nothing.
         named = {target["id"] for target in targets if not re.fullmatch(r"term-\d+", target["id"])}
         found[path.relative_to(HTML).with_suffix("").as_posix()] = sorted(named)
     return found

@@ -1,4 +1,4 @@
-"""A link to a heading, a claim or an API entry of a release still leads to its place."""
+"""A link to a heading, a claim, a glossary term or an API entry of a release still leads to its place."""
 
 import re
 
