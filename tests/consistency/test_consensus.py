@@ -1,4 +1,4 @@
-"""Consensus: Raft is safe under every fault, makes progress once faults stop, and needs each of its rules."""
+"""Consensus: Raft and its extensions are safe under every fault, and make progress once faults stop."""
 
 from dataclasses import replace
 

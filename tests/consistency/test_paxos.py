@@ -1,4 +1,4 @@
-"""Paxos is safe under exactly the rules that the chapter teaches, and its model and worked solutions are right."""
+"""Paxos is safe, and the chapter's model and worked solutions are right."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Voting: the register is linearizable, each of its rules is needed, and the models agree with simulation."""
+"""Voting: the register is linearizable, and the models agree with simulation."""
 
 import re
 from dataclasses import replace

@@ -1,4 +1,4 @@
-"""Snapshots are consistent, every rule of the algorithm is necessary, and an atomic rename survives a power failure."""
+"""Snapshots are consistent, and an atomic rename survives a power failure."""
 
 import json
 from random import Random

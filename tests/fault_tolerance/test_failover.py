@@ -1,4 +1,4 @@
-"""Failover loses no acknowledged write, even after a false alarm, and every rule of the protocol is necessary."""
+"""Failover loses no acknowledged write, even after a false alarm."""
 
 from itertools import combinations
 
