@@ -6,11 +6,11 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any, Final
 
+from distlib._unpacking import unpacked
 from distlib.judge.history import UNSEEN, Operation
 from distlib.judge.linearizability import Verdict, check_linearizable
 from distlib.judge.objects import ANYTHING, by_key, register
 from distlib.judge.reading import Record, read_history
-from distlib.judge.reading._unpacking import unpacked
 from distlib.judge.reading.encoding import decode
 from distlib.judge.recognise import (
     OBJECTS,

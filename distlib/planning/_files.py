@@ -2,22 +2,17 @@
 
 from __future__ import annotations
 
-import codecs
 import re
 from collections.abc import Iterable
+from contextlib import suppress
 from difflib import get_close_matches
 from pathlib import Path
+
+from distlib._decoding import decode
 
 MAX_BYTES = 500_000
 """The size limit of an input file."""
 
-_BYTE_ORDER_MARKS = (
-    (codecs.BOM_UTF32_LE, "utf-32"),  # first, because it begins with the mark of UTF-16
-    (codecs.BOM_UTF32_BE, "utf-32"),
-    (codecs.BOM_UTF16_LE, "utf-16"),
-    (codecs.BOM_UTF16_BE, "utf-16"),
-    (codecs.BOM_UTF8, "utf-8-sig"),
-)
 _OTHER_FORMATS = {
     b"PK\x03\x04": "a workbook or another ZIP archive",
     b"\xd0\xcf\x11\xe0": "an Excel or Word document",
@@ -49,23 +44,11 @@ def read_text(path: Path) -> str:
             raise InputError(path, f"The file is {kind}. Save it as plain text, or as CSV if it is a spreadsheet.")
     if len(data) > MAX_BYTES:
         raise InputError(path, f"The file exceeds the size limit of {MAX_BYTES // 1000} kB. Remove what isn't needed.")
-    for encoding in _possible_encodings(data):
-        try:
-            text = data.decode(encoding)
-        except UnicodeError:
-            continue
+    with suppress(ValueError):
+        text = decode(data, fallback="cp1252")
         if "\0" not in text:
             return re.sub(r"\r*\n|\r", "\n", text.lstrip("\ufeff").removesuffix("\x1a"))
     raise InputError(path, "The file isn't text in a known encoding. Save it as UTF-8.")
-
-
-def _possible_encodings(data: bytes) -> list[str]:
-    for mark, encoding in _BYTE_ORDER_MARKS:
-        if data.startswith(mark):
-            return [encoding]
-    if data.count(0) > len(data) // 4:  # In UTF-16, one byte of every ASCII character is zero.
-        return ["utf-16-le" if data[1::2].count(0) > data[::2].count(0) else "utf-16-be"]
-    return ["utf-8", "cp1252"]
 
 
 def closest(word: str, candidates: Iterable[str]) -> str | None:

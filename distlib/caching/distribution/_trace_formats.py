@@ -14,7 +14,8 @@ from typing import Final
 
 import numpy as np
 
-from distlib.judge.reading._unpacking import HEAD_BYTES, Chunks
+from distlib._decoding import as_utf8
+from distlib._unpacking import HEAD_BYTES
 
 Keys = list[bytes]
 Batches = Iterator[tuple[int, list[bytes]]]
@@ -58,7 +59,7 @@ class TraceReader:
 
     def keys(self, file: io.BufferedReader) -> Iterator[Keys]:
         """Yield the keys of a decompressed file in batches."""
-        file = _as_utf8(file)
+        file = as_utf8(file)
         head = file.peek()
         if self.column != "all" and len(CONTROL.findall(head)) > len(head) / 20:
             return self._binary(file)
@@ -240,24 +241,6 @@ class TraceReader:
                     yield keys
                     keys = []
         yield keys
-
-
-def _as_utf8(file: io.BufferedReader) -> io.BufferedReader:
-    """Skip a byte order mark, and convert UTF-16 or UTF-32 to UTF-8."""
-    head = file.peek()
-    if head.startswith(codecs.BOM_UTF8):
-        file.read(len(codecs.BOM_UTF8))
-    patterns = {
-        "utf-32": rb"\xff\xfe\0\0|\0\0\xfe\xff",
-        "utf-16": rb"\xff\xfe|\xfe\xff",
-        "utf-16-le": rb"([\t-~]\0){16}|([\t-~]\0)+\Z",
-        "utf-16-be": rb"(\0[\t-~]){16}|(\0[\t-~])+\Z",
-    }
-    encoding = next((name for name, pattern in patterns.items() if re.match(pattern, head)), None)
-    if encoding is None:
-        return file
-    texts = codecs.iterdecode(iter(lambda: file.read(HEAD_BYTES), b""), encoding)
-    return io.BufferedReader(Chunks(text.encode() for text in texts), HEAD_BYTES)
 
 
 def _is_oracle_general(head: bytes) -> bool:

@@ -19,8 +19,8 @@ from zlib import crc32
 
 import numpy as np
 
+from distlib._unpacking import unpacked
 from distlib.caching.distribution._trace_formats import TraceReader
-from distlib.judge.reading._unpacking import unpacked
 
 BLOCK_BYTES = 2**21
 BLOCK_KEYS = 2**16

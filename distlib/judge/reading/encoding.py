@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
-import codecs
 from unicodedata import normalize
 
-MARKS = {codecs.BOM_UTF8: "utf-8-sig", codecs.BOM_UTF16_LE: "utf-16", codecs.BOM_UTF16_BE: "utf-16"}
+from distlib import _decoding
+
+MARKS = _decoding.MARKS
 """The encoding that each byte order mark indicates."""
 
 
@@ -15,14 +16,7 @@ def decode(content: bytes) -> str:
     >>> decode("é\r\nb".encode("utf-16"))
     'é\nb'
     """
-    encoding = next((name for mark, name in MARKS.items() if content.startswith(mark)), "utf-8")
-    try:
-        text = content.decode(encoding)
-    except UnicodeDecodeError as error:
-        line = content.count(b"\n", 0, error.start) + 1
-        raise ValueError(
-            f"line {line}: byte {content[error.start]:#x} is not valid {encoding.upper()}: save the file as UTF-8"
-        ) from None
+    text = _decoding.decode(content)
     if "\0" in text[:100]:
         raise ValueError("line 1: the file contains null bytes: save it as UTF-8 text")
     return as_lines(text)
