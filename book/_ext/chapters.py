@@ -1,7 +1,7 @@
 """The role ``chapter``: a link to a chapter, ``{chapter}`Two-phase commit <transactions/two_phase_commit>```.
 
-This extension also adds search keywords for each chapter: common abbreviations, the terms of the source article, and
-the terms that the glossary attributes to it.
+This extension also adds search keywords for each chapter: those in its notebook's metadata (see `tools/contents.py`),
+and the terms that the glossary attributes to it.
 It supports link targets of the form `<a id="q-six"></a>`, which also work, invisibly, in JupyterLab and on code hosts.
 Finally, it prepends a cell to each downloadable notebook that explains how to run it.
 """
@@ -22,73 +22,23 @@ from sphinx.util.docutils import ReferenceRole
 FOLDER = "chapters/"
 _GLOSSARY_ENTRY = re.compile(r"(?m)^(\S.*)\n(\S.*)\n  .*\{chapter\}`[^`]*<([^`>]+)>`")
 """Matches a term in English and in Chinese, and the chapter that introduces it."""
-SEARCHED_AS = {
-    "background": (
-        "背景介绍", "p99", "idempotency key", "hedged request", "RPC", "marshalling", "at-most-once", "at-least-once",
-        "head-of-line blocking", "retry storm", "jitter",
-    ),
-    "core_concepts": (
-        "核心概念与联系", "CAP", "linearizable", "system model", "partial synchrony", "GST", "two generals", "FloodSet",
-        "PRAM",
-    ),
-    "consistency/leader_election": (
-        "选主算法", "lease", "fencing token", "split vote", "bully", "ring election", "Chang-Roberts",
-        "Ricart-Agrawala", "Maekawa", "token ring",
-    ),
-    "consistency/voting": ("投票算法", "quorum", "R + W > N", "CRAQ", "weighted voting"),
-    "consistency/consensus": ("共识", "Raft", "election restriction"),
-    "consistency/paxos": (
-        "Paxos", "Multi-Paxos", "Flexible Paxos", "synod", "proposal number", "dueling proposers", "LWT",
-    ),
-    "consistency/timestamps": (
-        "时间戳算法", "HLC", "LWW", "TrueTime", "clock skew", "NTP", "Cristian", "Berkeley", "clock drift",
-        "leap second", "monotonic clock",
-    ),
-    "consistency/broadcast": (
-        "vector clock", "happens-before", "consistent cut", "multicast", "causal order", "total order",
-        "atomic broadcast", "ISIS",
-    ),
-    "fault_tolerance/checkpointing": ("检查点算法", "fsync", "snapshot"),
-    "fault_tolerance/recovery_points": (
-        "恢复点算法", "RPO", "RTO", "PITR", "recovery line", "message logging", "output commit",
-    ),
-    "fault_tolerance/failover": (
-        "故障转移算法", "split brain", "standby", "failure detector", "ping-ack", "state transfer",
-    ),
-    "fault_tolerance/byzantine": (
-        "BFT", "PBFT", "Byzantine generals", "3f + 1", "Bracha", "Bitcoin", "blockchain", "Nakamoto consensus",
-        "51% attack",
-    ),
-    "transactions/two_phase_commit": ("两阶段提交", "2PC", "XA"),
-    "transactions/isolation": (
-        "2PL", "OCC", "MVCC", "SSI", "serial equivalence", "deadlock", "write skew", "Spanner", "Percolator",
-    ),
-    "transactions/three_phase_commit": ("三阶段提交", "3PC", "Paxos Commit"),
-    "transactions/log_based": ("基于日志的分布式事务", "WAL", "outbox", "saga", "CDC", "ARIES", "undo", "redo", "CLR"),
-    "file_systems/sharding": ("文件分片", "striping", "chunk", "GFS", "record append"),
-    "file_systems/replication": (
-        "文件重复", "ISR", "copyset", "erasure coding", "RAID", "parity", "checksum", "CRC", "scrubbing",
-    ),
-    "file_systems/gossip": (
-        "CRDT", "epidemic", "rumor mongering", "anti-entropy", "Dynamo", "Merkle tree", "SWIM", "session guarantees",
-        "OR-set",
-    ),
-    "file_systems/file_consistency": ("文件一致性", "NFS", "version vector", "AFS", "Coda", "session semantics"),
-    "caching/coherence": ("缓存一致性", "TTL", "cache-aside", "CDN", "memcache"),
-    "caching/distribution": (
-        "缓存分布式", "LRU", "hot key", "consistent hashing", "Chord", "DHT", "P2P", "finger table",
-    ),
-    "caching/fault_tolerance": ("缓存容错性", "stampede", "thundering herd", "gutter pool"),
-    "computing/partitioning": ("数据分区", "skew", "shuffle", "MapReduce"),
-    "computing/scheduling": ("任务调度", "queueing", "work stealing", "DRF", "max-min fairness"),
-    "computing/task_recovery": ("任务容错性", "lineage", "speculative execution", "RDD"),
-    "planning": ("nines", "availability zone", "MTTDL", "calculator"),
-    "trends": ("stream processing", "event time", "watermark", "Flink"),
-}  # fmt: skip
 NEEDS = """\
 *This notebook is a page of* Distributed Systems by Experiment. *It needs the `distlib` package that comes with the
 book (`pip install distlib` installs an unrelated package). Run `make lab` in the book's folder to open all the
 notebooks with their dependencies.*"""
+
+
+def read_keywords(folder: Path) -> dict[str, list[str]]:
+    """Return the search keywords in the metadata of each notebook in a folder, by the chapter's name."""
+    keywords = {}
+    for path in sorted(folder.rglob("*.ipynb")):
+        if ".ipynb_checkpoints" not in path.parts:
+            facts = json.loads(path.read_text(encoding="utf-8"))["metadata"].get("book", {})
+            keywords[path.relative_to(folder).with_suffix("").as_posix()] = facts.get("keywords", [])
+    return keywords
+
+
+SEARCHED_AS = read_keywords(Path(__file__).parents[2] / FOLDER)
 
 
 class ChapterRole(ReferenceRole):
@@ -121,7 +71,7 @@ def enter_search_words(app: Sphinx) -> Iterable[tuple[str, dict[str, Any], str]]
             keywords.setdefault(chapter, set()).update(terms)
     entries = app.builder.indexer._index_entries
     for chapter, words in keywords.items():
-        if (page := FOLDER + chapter) in app.env.found_docs:
+        if words and (page := FOLDER + chapter) in app.env.found_docs:
             entries[page] = [(word, "", "main") for word in sorted(words)]
     return []
 
