@@ -5,6 +5,8 @@ from __future__ import annotations
 import sys
 from typing import Final, NamedTuple
 
+from distlib._console import interpreter
+
 
 class _Command(NamedTuple):
     """A module that users run with ``python -m``."""
@@ -54,7 +56,8 @@ _COMMANDS: Final = (
 
 def _main(arguments: list[str]) -> int:
     """Print the commands and return the exit status."""
-    listing = "\n".join(f"  {command.usage}\n      {command.summary}" for command in _COMMANDS)
+    python = interpreter()
+    listing = "\n".join(f"  {python} -m {module} {options}\n      {summary}" for module, options, summary in _COMMANDS)
     if arguments not in ([], ["-h"], ["--help"]):
         print(f"python -m distlib takes no arguments. Run one of these instead:\n\n{listing}", file=sys.stderr)
         return 2

@@ -1,11 +1,15 @@
-"""Keep the commands working when their output goes to a console or pipe that isn't UTF-8, as is common on Windows."""
+"""Adapt the commands' output to the user's console: its encoding, its pipes, and the name by which it starts Python."""
 
 from __future__ import annotations
 
 import codecs
 import errno
 import io
+import shlex
+import shutil
+import subprocess
 import sys
+from pathlib import Path
 from typing import Final
 
 _ASCII: Final = str.maketrans({"✓": "+", "✗": "x", "→": "->", "–": "-", "…": "...", "“": '"', "”": '"', "’": "'"})
@@ -25,6 +29,19 @@ def is_closed_pipe(error: OSError) -> bool:
     if sys.platform == "win32" and error.errno == errno.EINVAL:
         return error.filename is None
     return isinstance(error, BrokenPipeError)
+
+
+def interpreter() -> str:
+    """Return how to start this Python from the user's shell. Plain `python` needs an activated environment."""
+    # Links aren't resolved, because a virtual environment's Python is a link to one that lacks its packages.
+    program, on_path = Path(sys.executable), shutil.which("python")
+    if on_path and Path(on_path).parent == program.parent and program.samefile(on_path):
+        return "python"
+    if program.parent != Path.cwd() and program.is_relative_to(Path.cwd()):
+        program = program.relative_to(Path.cwd())
+    if sys.platform == "win32":
+        return subprocess.list2cmdline([str(program).removesuffix(".exe")])
+    return shlex.quote(str(program))
 
 
 def _substitute(error: UnicodeError) -> tuple[str, int]:

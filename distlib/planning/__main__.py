@@ -9,7 +9,7 @@ import os
 import sys
 from pathlib import Path
 
-from distlib._console import is_closed_pipe
+from distlib._console import interpreter, is_closed_pipe
 from distlib.planning import _config, _report
 from distlib.planning._files import MAX_BYTES, InputError
 from distlib.planning._page import as_html
@@ -88,7 +88,7 @@ def _parser() -> argparse.ArgumentParser:
 
 def _write_example() -> None:
     path = Path(_EXAMPLE_NAME)
-    command = f"python -m distlib.planning {path}"
+    command = f"{interpreter()} -m distlib.planning {path}"
     try:
         with path.open("x", encoding="utf-8") as file:
             file.write(_EXAMPLE)
