@@ -16,13 +16,15 @@ from posixpath import dirname, join, normpath
 from types import MappingProxyType
 
 from bs4 import BeautifulSoup, Tag
-from playwright.sync_api import Browser, sync_playwright
+from playwright.sync_api import Browser, BrowserType, Error, sync_playwright
 
 from tools.translate import pages_of_book
 
 ROOT = Path(__file__).parents[1]
 HTML = ROOT / "build" / "_build" / "html"
 BROWSERS = ("chromium", "chromium-browser", "google-chrome", "google-chrome-stable")
+CHANNELS = ("chrome", "msedge")
+"""The browsers that Playwright finds where their installers put them. On macOS and Windows, that isn't the PATH."""
 ONLY_ON_SCREEN = "a.headerlink, .replay, .cover-actions, .cover-note, .cover-bets a, .cell:has(.begun)"
 LOOK = """
 @page { size: A4; margin: 20mm 18mm; @bottom-center { content: counter(page); font: 9pt Figtree, sans-serif; } }
@@ -40,21 +42,32 @@ body > * + * { break-before: page; }
 
 
 def main() -> None:
-    """Generate the page and, if Chromium is installed, the PDF. Print their paths."""
+    """Generate the page and, if a suitable browser is installed, the PDF. Print their paths."""
     names = printed_pages()
     print(one_page(HTML, names))
-    program = next(filter(None, map(shutil.which, BROWSERS)), None)
-    if program is None:
-        print("The PDF and the page numbers in the contents need Chromium or Chrome, and neither is on the PATH.")
-        return
-    print("Printing the PDF, which takes about a minute.", flush=True)
     with sync_playwright() as driver:
-        # Chromium refuses to run as root inside its sandbox.
-        browser = driver.chromium.launch(
-            executable_path=program, args=["--no-sandbox"] if os.name == "posix" and os.geteuid() == 0 else []
-        )
+        browser = _launch(driver.chromium)
+        if browser is None:
+            print("The PDF and the page numbers in the contents need Chromium, Chrome or Edge, and none was found.")
+            return
+        print("Printing the PDF, which takes about a minute.", flush=True)
         print(numbered_pdf(browser, HTML, names))
         browser.close()
+
+
+def _launch(chromium: BrowserType) -> Browser | None:
+    """Start an installed Chromium, Chrome or Edge, or return None if there is none."""
+    # Chromium refuses to run as root inside its sandbox.
+    options = ["--no-sandbox"] if os.name == "posix" and os.geteuid() == 0 else []
+    if program := next(filter(None, map(shutil.which, BROWSERS)), None):
+        return chromium.launch(executable_path=program, args=options)
+    for channel in CHANNELS:
+        try:
+            return chromium.launch(channel=channel, args=options)
+        except Error as error:
+            if not re.search(f"'{channel}' is not (found|supported)", error.message):
+                raise
+    return None
 
 
 def printed_pages() -> list[str]:
