@@ -8,6 +8,7 @@ book.versions = (() => {
   const MOST = 20; // the maximum number of earlier versions per cell
   const KEPT = "live "; // followed by the page and a hash of the cell
   const BY_FAR = 0.3; // how much more similar another cell must be to beat the one at the recorded position
+  const NOT_SAVED = "Your edit wasn't saved, because this browser's storage is full or blocked. To keep it, use “Share or save” before you leave the page.";
   const distinct = (codes) => [...new Set(codes)];
 
   /* Return the fraction of distinct words that two texts have in common. Words survive a rewording better than lines do. */
@@ -48,6 +49,16 @@ book.versions = (() => {
       const { original, earlier } = this;
       const kept = book.store.set(this.name, code === original && !earlier.length ? undefined : { original, code, earlier });
       if (kept) for (const name of this.outdated.splice(0)) book.store.set(name);
+      this.warn(!kept && code !== original);
+    }
+
+    /* Show or remove a warning, below the editor in use, that the code exists only in this tab. */
+    warn(isAtRisk) {
+      if (!isAtRisk) return this.warning?.remove();
+      if (this.warning?.isConnected) return;
+      this.warning = Object.assign(document.createElement("div"), { className: "admonition warning", role: "alert" });
+      this.warning.appendChild(document.createElement("p")).textContent = NOT_SAVED;
+      document.activeElement.closest(".cell")?.querySelector(".live")?.before(this.warning);
     }
 
     /* Restore the original code. The current code becomes the most recent earlier version. */
