@@ -14,7 +14,7 @@ FILL_STORAGE = """() => {
 
 def test_a_warning_stays_until_an_edit_is_stored(page):
     page.goto("/book/your_own.html")
-    cell = page.locator(".cell.tag_live", has_text="Ping").first
+    cell = page.locator(".cell.tag_live", has_text="for repair in")
     page.evaluate(FILL_STORAGE)
     cell.locator("textarea").press_sequentially("# mine")
     expect(cell.get_by_role("alert")).to_contain_text("wasn't saved")
