@@ -12,11 +12,12 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from playwright.sync_api import Browser, Page, sync_playwright
+from playwright.sync_api import Browser, Page, expect, sync_playwright
 
 from book.serve import make_server
-from tests.book.firefox import PATIENCE_SECONDS, Firefox
-from tests.book.reader import DESK, SKIP_BETS, Reader
+from tests.book.firefox import Firefox
+from tests.book.playing import ONLY_WANTED_BOARDS
+from tests.book.reader import DESK, PATIENCE_MILLISECONDS, SKIP_BETS, Reader
 from tests.platforms import IS_ROOT, exclusive
 from tests.repository import ROOT
 
@@ -42,18 +43,19 @@ def browser() -> Iterator[Browser]:
     assert program, "these tests need Chromium or Chrome on the PATH; on Debian: apt-get install chromium"
     # Chromium refuses to run as root inside its sandbox. With hinting, the shell would space letters unlike a browser.
     arguments = [*QUIET, "--font-render-hinting=none"] + (["--no-sandbox"] if IS_ROOT else [])
+    expect.set_options(timeout=PATIENCE_MILLISECONDS)
     with sync_playwright() as driver:
         chromium = driver.chromium.launch(executable_path=program, args=arguments)
         yield chromium
         chromium.close()
 
 
-@pytest.fixture
-def firefox(tmp_path: Path) -> Iterator[Firefox]:
+@pytest.fixture(scope="module")
+def firefox(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Firefox]:
     program = shutil.which("firefox") or shutil.which("firefox-esr")
     if program is None:
         pytest.skip("there is no Firefox on the PATH; on Debian: apt-get install firefox-esr")
-    window = Firefox(program, tmp_path)
+    window = Firefox(program, tmp_path_factory.mktemp("profile"))
     yield window
     window.close()
 
@@ -84,32 +86,34 @@ def serving(folder: Path) -> Iterator[str]:
 
 
 @pytest.fixture
-def page(browser: Browser, book: Path) -> Iterator[Page]:
+def page(browser: Browser, origins: dict[str, str]) -> Iterator[Page]:
     """Open a browser page on the book, without animations."""
-    with serving(book) as server:
-        page = browser.new_page(base_url=server, reduced_motion="reduce")
-        page.add_init_script(SKIP_BETS)
-        page.set_default_timeout(PATIENCE_SECONDS * 1000)
-        yield page
-        page.close()
+    page = browser.new_page(base_url=origins["http"], reduced_motion="reduce")
+    page.add_init_script(SKIP_BETS)
+    page.add_init_script(ONLY_WANTED_BOARDS)
+    page.set_default_timeout(PATIENCE_MILLISECONDS)
+    yield page
+    page.close()
 
 
 Look = Callable[[str], Any]
 
 
-@pytest.fixture(params=["chromium", "firefox"])
-def look(request: pytest.FixtureRequest, book: Path) -> Iterator[Look]:
-    """Open a chapter in each browser, and yield a helper that evaluates a JavaScript function in the page."""
-    with serving(book) as server:
-        address = f"{server}/chapters/transactions/two_phase_commit.html"
-        if request.param == "firefox":
-            window: Firefox = request.getfixturevalue("firefox")
-            window.open(address)
-            yield window.evaluate
-        else:
-            browser: Browser = request.getfixturevalue("browser")
-            page = browser.new_page()
-            page.set_default_timeout(PATIENCE_SECONDS * 1000)
-            page.goto(address)
-            yield page.evaluate
-            page.close()
+@pytest.fixture(scope="module", params=["chromium", "firefox"])
+def look(request: pytest.FixtureRequest, origins: dict[str, str]) -> Iterator[Look]:
+    """Open a chapter in each browser, and yield a helper that evaluates a JavaScript function in the page.
+
+    The tests of a module share the page, so that its Python starts only once.
+    """
+    address = f"{origins['http']}/chapters/transactions/two_phase_commit.html"
+    if request.param == "firefox":
+        window: Firefox = request.getfixturevalue("firefox")
+        window.open(address)
+        yield window.evaluate
+    else:
+        browser: Browser = request.getfixturevalue("browser")
+        page = browser.new_page()
+        page.set_default_timeout(PATIENCE_MILLISECONDS)
+        page.goto(address)
+        yield page.evaluate
+        page.close()

@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import re
 from functools import cache
+from html import unescape
 from pathlib import Path
 from urllib.parse import unquote, urlsplit
 
@@ -13,18 +15,20 @@ LOADERS = {
     "audio": "src", "embed": "src", "iframe": "src", "img": "src", "link": "href", "object": "data", "script": "src",
     "source": "src", "video": "src",
 }  # fmt: skip
+TOKEN = re.compile(r'<span class="[a-z][a-z0-9]{0,2}">([^<]*)</span>')
+"""Matches a highlighted word of code. These spans are most of a page's elements, and no rule looks at them."""
 
 
 @cache
 def parse(path: Path) -> BeautifulSoup:
-    """Parse a page. The result is cached, because many tests read the same pages."""
-    return BeautifulSoup(path.read_text(encoding="utf-8"), "html.parser")
+    """Parse a page, without its syntax highlighting. The result is cached, because many tests read the same pages."""
+    return BeautifulSoup(TOKEN.sub(r"\1", path.read_text(encoding="utf-8")), "html.parser")
 
 
 @cache
 def anchors(path: Path) -> frozenset[str]:
     """Return the fragment identifiers defined in a page."""
-    return frozenset(str(element["id"]) for element in parse(path).find_all(id=True))
+    return frozenset(map(unescape, re.findall(r'<\w[^<>]*?\sid="([^"]*)"', path.read_text(encoding="utf-8"))))
 
 
 def dead_links(path: Path, book: Path) -> list[str]:

@@ -2,20 +2,56 @@
 
 from __future__ import annotations
 
+import json
 import re
 from collections.abc import Sequence
 
 import pytest
 from playwright.sync_api import Locator, Page, expect
 
+from distlib.puzzles import PUZZLES
+
 MOST_PRESSES = 150  # A step takes several presses if it has a to-do list or a choice of outcomes.
 SHORTEST = "You found the flaw in the fewest possible moves."
+ONLY_WANTED_BOARDS = """{
+  const sheet = new CSSStyleSheet();
+  sheet.replaceSync(".puzzle .board-place:not([data-wanted], [data-shown]) { display: none }");
+  document.adoptedStyleSheets.push(sheet);
+}"""
+"""An init script that hides each puzzle's board until `board_of` or a link asks for it.
+
+The page draws every board that comes near the screen, which would take longer than most tests do.
+"""
+COVERED_FACES = """(board) => {
+  const boxes = (selector) => [...board.querySelectorAll(selector)].map((part) => part.getBoundingClientRect());
+  const covers = boxes(".db-envelope, .db-card, .db-verdict, .db-reaction");
+  const isInside = ({ x, y }, box) => box.left < x && x < box.right && box.top < y && y < box.bottom;
+  return boxes(".db-stage .db-puppet .db-eyes").filter((eyes) => covers.some((cover) => isInside(eyes, cover))).length;
+}"""
+
+
+def slug(name: str) -> str:
+    return re.sub(r"[^a-z]+", "-", name)
+
+
+def remember(page: Page, stored: dict[str, str]) -> None:
+    """Put the entries of an earlier visit into local storage before each page loads, unless they are there already."""
+    page.add_init_script(f"""if (location.protocol !== "about:") {{
+      for (const [name, value] of Object.entries({json.dumps(stored)})) localStorage[name] ??= value;
+    }}""")
 
 
 def board_of(page: Page, name: str) -> Locator:
-    board = page.locator(f".board-place[data-boards={re.sub(r'[^a-z]+', '-', name)}]")
-    board.scroll_into_view_if_needed()
+    """Scroll to a puzzle's board, which makes the page draw it."""
+    board = page.locator(f".board-place[data-boards={slug(name)}]")
+    board.evaluate("place => { place.dataset.wanted = ''; place.scrollIntoView({ block: 'center' }); }")
     return board
+
+
+def open_puzzle(page: Page, name: str) -> Locator:
+    """Open the puzzles as a new reader, and return the board of one of them."""
+    page.goto("/book/puzzles.html")
+    return board_of(page, name)
 
 
 def press(board: Locator, *actions: str) -> None:
@@ -80,28 +116,24 @@ def break_the_false_guarantees(board: Locator) -> list[str]:
 
 def return_to_the_cover(page: Page, address: str = "/book/index.html") -> Locator:
     """Open the cover as a reader who has already won its first game, and return its board."""
+    remember(page, {"solved cover-hasty": "true"})
     page.goto(address)
-    page.evaluate("book.store.set('solved cover-hasty', true)")
-    page.reload()
     return page.locator(".board-place")
 
 
 def open_the_stress_test(page: Page) -> Locator:
     """Open the cover's last game, as a reader who has won the others, and return its board."""
+    remember(page, {"solved cover-twice": "true"})
     board = return_to_the_cover(page)
-    page.evaluate("book.store.set('solved cover-twice', true)")
-    page.reload()
     board.get_by_role("button", name="Round 4").click()
     board.locator(".db-guarantee").wait_for()
     return board
 
 
 def open_solved_puzzles(page: Page) -> None:
+    """Open the puzzles as a reader who has solved the first round of each."""
+    remember(page, {f"solved {slug(name)}": "true" for name in PUZZLES})
     page.goto("/book/puzzles.html")
-    page.locator("section:has(> .puzzle)").evaluate_all(
-        "all => all.map(({id}) => book.store.set(`solved ${id}`, true))"
-    )
-    page.reload()
 
 
 def skip_to_the_blueprint(board: Locator) -> None:

@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
-from urllib.parse import urlsplit
+import re
+from collections.abc import Iterable
+from typing import Literal
 
 import pytest
 from axe_playwright_python.sync_playwright import Axe
@@ -10,12 +12,12 @@ from playwright.sync_api import Browser, BrowserContext, Locator, Page, Route
 
 from tests.repository import pages_in_order
 
-ORIGINS = ("file", "http")
 THEMES = ("light", "dark")
 PAGES = pages_in_order()
 PHONE = {"width": 320, "height": 640}
 DESK = {"width": 1280, "height": 900}
 PATIENCE_MILLISECONDS = 120_000  # generous, to allow for a busy machine
+FOREIGN = re.compile(r"^(?!file:|data:|blob:|http://127\.0\.0\.1[:/])")
 
 OPEN = """async () => {
   for (const part of document.querySelectorAll(".bet-result")) part.hidden = false;
@@ -40,20 +42,16 @@ class Reader:
             reduced_motion="reduce",
         )
         self.context.set_default_timeout(PATIENCE_MILLISECONDS)
-        self.context.route("**/*", self._let_through)
+        self.context.route(FOREIGN, self._refuse)
         self.foreign: list[str] = []
         self.complaints: list[str] = []
         self.page: Page = self.context.new_page()
         self.page.on("console", lambda message: self._hear(message.type, message.text))
         self.page.on("pageerror", lambda error: self._hear("error", str(error)))
 
-    def _let_through(self, route: Route) -> None:
-        address = urlsplit(route.request.url)
-        if address.scheme in {"file", "data", "blob"} or address.hostname == "127.0.0.1":
-            route.continue_()
-        else:
-            self.foreign.append(route.request.url)
-            route.abort()
+    def _refuse(self, route: Route) -> None:
+        self.foreign.append(route.request.url)
+        route.abort()
 
     def _hear(self, kind: str, text: str) -> None:
         if kind in {"error", "warning"}:
@@ -68,14 +66,20 @@ class Reader:
         return self.page
 
 
-EVERY_ORIGIN = pytest.mark.parametrize(
-    "reader", [(origin, "light", DESK) for origin in ORIGINS], indirect=True, ids=ORIGINS
-)
 EVERY_THEME = pytest.mark.parametrize("reader", [("file", theme, DESK) for theme in THEMES], indirect=True, ids=THEMES)
 ON_A_PHONE = pytest.mark.parametrize("reader", [("file", "light", PHONE)], indirect=True, ids=["phone"])
 
 
+def sweep(names: Iterable[str], *sample: str) -> pytest.MarkDecorator:
+    """Run a test twice: with a sample of `names` on every change, and with all the others before a release."""
+    others = [name for name in names if name not in sample]
+    return pytest.mark.parametrize(
+        "names", [pytest.param(sample, id="sample"), pytest.param(others, id="others", marks=pytest.mark.release)]
+    )
+
+
 SERIOUS = {"serious", "critical"}
+CONTRAST = "color-contrast"  # this rule takes longer than all the others together
 
 # Measuring contrast is slow, and a chapter has thousands of pieces of text in a few dozen styles. Of those that have
 # the same style and the same backgrounds, only the first is measured. Text in a figure or on a board is always
@@ -102,12 +106,31 @@ SKIP_REPEATED_STYLES = """;{
 }"""
 
 
-def barriers(page: Page, *rules: str) -> list[str]:
-    """Return the serious accessibility violations that axe-core finds, using the given rules or else all of them."""
+def barriers(page: Page, *, only: str = "", without: str = "") -> list[str]:
+    """Return the serious accessibility violations that axe-core finds, by one rule, by all but one, or by all."""
     # Preloading would fetch the style sheets again, and only minor rules need it.
-    options = {"resultTypes": ["violations"], "preload": False} | ({"runOnly": list(rules)} if rules else {})
+    options: dict[str, object] = {"resultTypes": ["violations"], "preload": False}
+    if only:
+        options["runOnly"] = [only]
+    if without:
+        options["rules"] = {without: {"enabled": False}}
     found = Axe(Axe().axe_script + SKIP_REPEATED_STYLES).run(page, options=options).response["violations"]
     return [f"{one['id']}: {one['nodes'][0]['html'][:120]}" for one in found if one["impact"] in SERIOUS]
+
+
+def barriers_in_either_theme(page: Page) -> list[str]:
+    """Return the violations of a page in the light theme, and then those in the dark one, where only colours differ."""
+    found = barriers(page)
+    switch_theme(page, "dark")
+    found += barriers(page, only=CONTRAST)
+    switch_theme(page, "light")
+    return found
+
+
+def switch_theme(page: Page, theme: Literal["light", "dark"]) -> None:
+    """Change the system's preference, and wait until the page has followed it."""
+    page.emulate_media(color_scheme=theme)
+    page.locator(f"html[data-theme={theme}]").wait_for()
 
 
 COLLISIONS = """drawings => drawings.flatMap((drawing) => {

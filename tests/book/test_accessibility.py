@@ -6,14 +6,12 @@ from pathlib import Path
 
 import pytest
 
-from tests.book.reader import DESK, PATIENCE_MILLISECONDS, PHONE, Reader, barriers
+from tests.book.reader import CONTRAST, PATIENCE_MILLISECONDS, PHONE, Reader, barriers, barriers_in_either_theme
 
 pytestmark = pytest.mark.browser
 
 
-@pytest.mark.parametrize(
-    "reader", [("http", "dark", PHONE), ("http", "light", DESK)], indirect=True, ids=["phone", "desk"]
-)
+@pytest.mark.parametrize("reader", [("http", "light", PHONE)], indirect=True, ids=["phone"])
 def test_the_editor_and_the_game_have_no_serious_accessibility_violations(reader: Reader, book: Path) -> None:
     cell = reader.open("book/your_own.html").locator(".cell.tag_live").first
     cell.locator("textarea").focus()
@@ -22,16 +20,16 @@ def test_the_editor_and_the_game_have_no_serious_accessibility_violations(reader
     cell.get_by_text("Share or save").click()
     cell.get_by_role("button", name="Try it").click()
     cell.locator("figure svg").wait_for(timeout=PATIENCE_MILLISECONDS)
-    assert barriers(reader.page) == []
+    assert barriers_in_either_theme(reader.page) == []
     cell.get_by_role("button", name="Play the network").click()
     cell.locator(".db-board").wait_for(timeout=PATIENCE_MILLISECONDS)
-    assert barriers(reader.page) == []
+    assert barriers_in_either_theme(reader.page) == []
 
 
 @pytest.mark.parametrize("fault", ["span { color: #ccc }", "p { background: #222 }", "p { opacity: .2 }"])
 def test_the_contrast_check_finds_one_faint_word_among_many_that_are_otherwise_alike(page, fault):
     words = "<p><span>word</span></p>" * 20
     page.set_content(f"<article><div>{words}</div><section><p><span>faint</span></p></section></article>")
-    assert barriers(page, "color-contrast") == []
+    assert barriers(page, only=CONTRAST) == []
     page.add_style_tag(content=f"section {fault}")
-    assert barriers(page, "color-contrast") == ["color-contrast: <span>faint</span>"]
+    assert barriers(page, only=CONTRAST) == ["color-contrast: <span>faint</span>"]

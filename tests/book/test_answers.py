@@ -80,21 +80,6 @@ def test_a_cell_runs_and_returns_its_output(look: Look) -> None:
     assert "<svg" in answer
 
 
-HAS_BEGUN = "import sys; 'distlib.caching' in sys.modules"  # true only if it came from the memory snapshot
-SPOIL = """() => {
-  const fetch = window.fetch;
-  window.fetch = (address, options) =>
-    String(address).includes("memory.gz") ? Promise.resolve(new Response("no memory")) : fetch(address, options);
-  book.python.stop();
-}"""
-
-
-def test_python_starts_from_the_snapshot_and_falls_back_to_a_cold_start(look: Look) -> None:
-    assert look(ASK % (HAS_BEGUN, 0)) == "<pre>True</pre>"
-    look(SPOIL)
-    assert look(ASK % (HAS_BEGUN, 0)) == "<pre>False</pre>"
-
-
 @pytest.fixture
 def heard() -> Iterator[dict[str, Any]]:
     """Start a server that accepts requests from any origin and records their paths."""
@@ -140,3 +125,18 @@ def test_cell_code_cannot_access_the_network_or_browser_storage(look: Look, hear
     assert heard["paths"] == []
     look(f"async () => (await fetch('{heard['address']}/from-the-page')).status")
     assert heard["paths"] == ["/from-the-page"]
+
+
+HAS_BEGUN = "import sys; 'distlib.caching' in sys.modules"  # true only if it came from the memory snapshot
+SPOIL = """() => {
+  const fetch = window.fetch;
+  window.fetch = (address, options) =>
+    String(address).includes("memory.gz") ? Promise.resolve(new Response("no memory")) : fetch(address, options);
+  book.python.stop();
+}"""
+
+
+def test_python_starts_from_the_snapshot_and_falls_back_to_a_cold_start(look: Look) -> None:
+    assert look(ASK % (HAS_BEGUN, 0)) == "<pre>True</pre>"
+    look(SPOIL)
+    assert look(ASK % (HAS_BEGUN, 0)) == "<pre>False</pre>"

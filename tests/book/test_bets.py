@@ -10,7 +10,6 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, BrowserContext, Page, expect
 
-from tests.book.conftest import serving
 from tests.book.page_rules import parse
 from tests.book.reader import Reader
 from tests.repository import ROOT, code_cells, pages_in_order, read, source_of
@@ -68,34 +67,33 @@ def context(browser: Browser) -> Iterator[BrowserContext]:
 
 
 @pytest.mark.browser
-def test_a_bet_reports_its_error_and_is_remembered(context: BrowserContext, book: Path) -> None:
-    with serving(book) as server:
-        page = context.new_page()
-        page.goto(f"{server}/chapters/transactions/two_phase_commit.html")
-        came_out = page.locator(".bet-result").first
-        text = came_out.locator("p").first
-        assert not text.is_visible()
-        field = page.get_by_label("Your bet")
-        for impossible in ("<b>many</b>", "500"):
-            field.fill(impossible)
-            field.press("Enter")
-            assert not text.is_visible()
-        expect(page.locator(".bet output")).to_have_text("The answer can't be more than 300.")
-        field.fill("90%")
-        expect(page.locator(".bet output")).to_have_text("You are betting on 270 of 300 crashes.")
+def test_a_bet_reports_its_error_and_is_remembered(context: BrowserContext, origins: dict[str, str]) -> None:
+    page = context.new_page()
+    page.goto(f"{origins['http']}/chapters/transactions/two_phase_commit.html")
+    came_out = page.locator(".bet-result").first
+    text = came_out.locator("p").first
+    assert not text.is_visible()
+    field = page.get_by_label("Your bet")
+    for impossible in ("<b>many</b>", "500"):
+        field.fill(impossible)
         field.press("Enter")
-        assert text.is_visible()
-        assert page.locator("#how-it-works").is_visible()
-        told = page.locator(".bet-told")
-        result = json.loads(page.locator("form.bet").get_attribute("data-bet") or "")["result"]
-        assert f"You were {270 - result:g} crashes too high" in told.inner_text()
-        assert "your bet: 270" in came_out.inner_text()
-        assert [told.locator(f".bet-{whose} .bet-filled").count() for whose in ("mine", "outcome")] == [270, result]
+        assert not text.is_visible()
+    expect(page.locator(".bet output")).to_have_text("The answer can't be more than 300.")
+    field.fill("90%")
+    expect(page.locator(".bet output")).to_have_text("You are betting on 270 of 300 crashes.")
+    field.press("Enter")
+    assert text.is_visible()
+    assert page.locator("#how-it-works").is_visible()
+    told = page.locator(".bet-told")
+    result = json.loads(page.locator("form.bet").get_attribute("data-bet") or "")["result"]
+    assert f"You were {270 - result:g} crashes too high" in told.inner_text()
+    assert "your bet: 270" in came_out.inner_text()
+    assert [told.locator(f".bet-{whose} .bet-filled").count() for whose in ("mine", "outcome")] == [270, result]
 
-        page.reload()
-        assert "270 of 300" in told.inner_text()
-        page.goto(f"{server}/chapters/summary.html")
-        expect(page.locator("#your-bets li")).to_contain_text("You bet 270")
+    page.reload()
+    assert "270 of 300" in told.inner_text()
+    page.goto(f"{origins['http']}/chapters/summary.html")
+    expect(page.locator("#your-bets li")).to_contain_text("You bet 270")
 
 
 COUNT, PERCENT = {"unit": "of 300 crashes", "most": 300}, {"unit": "%", "most": 100}

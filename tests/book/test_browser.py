@@ -11,14 +11,14 @@ from pathlib import Path
 
 import pytest
 
-from tests.book.reader import EVERY_ORIGIN, EVERY_THEME, PAGES, PHONE, Reader, barriers, collisions, turn
+from tests.book.reader import EVERY_THEME, PHONE, Reader, barriers, collisions, turn
 
 pytestmark = pytest.mark.browser
 
 
 @EVERY_THEME
 def test_the_theme_follows_the_system_preference(reader: Reader) -> None:
-    page = reader.open(f"{PAGES[0]}.html")
+    page = reader.open("book/how_to_read.html")
     shade = page.evaluate("getComputedStyle(document.body).backgroundColor")
     channels = [int(part) for part in shade.removeprefix("rgb(").removesuffix(")").split(",")]
     is_light = sum(channels) / 3 > 127
@@ -28,8 +28,7 @@ def test_the_theme_follows_the_system_preference(reader: Reader) -> None:
     assert page.locator("html").get_attribute("data-mode") != "auto"
 
 
-@EVERY_ORIGIN
-def test_searching_for_a_term_finds_the_glossary(reader: Reader) -> None:
+def test_searching_a_book_on_disk_for_a_term_finds_the_glossary(reader: Reader) -> None:
     page = reader.open("search.html?q=idempotent")
     page.locator("#search-results li a").first.wait_for()
     found = [link.get_attribute("href") or "" for link in page.locator("#search-results li a").all()]
@@ -37,7 +36,6 @@ def test_searching_for_a_term_finds_the_glossary(reader: Reader) -> None:
     assert reader.complaints == []
 
 
-@EVERY_THEME
 def test_the_next_button_steps_through_an_election(reader: Reader) -> None:
     dial = reader.open("chapters/consistency/consensus.html").locator(".ds-dial", has_text="step")
     for step in [*range(2, 9), 1]:

@@ -10,7 +10,7 @@ from playwright.sync_api import expect
 from book.game import games
 from distlib.puzzles import PUZZLES
 from tests.book.playing import board_of, open_solved_puzzles, press, return_to_the_cover, ship, skip_to_the_blueprint
-from tests.book.reader import barriers
+from tests.book.reader import barriers_in_either_theme, sweep
 
 pytestmark = pytest.mark.browser
 
@@ -43,10 +43,11 @@ def assert_every_question_fits(board, name):
         assert board.locator("dialog").evaluate(OVERFLOW) == 0, (name, place)
 
 
-def test_every_blueprint_can_be_failed_and_then_solved_by_keyboard_on_a_phones_screen(page):
+@sweep(filter(games.blueprint, PUZZLES), "one yes", "a short log")
+def test_a_blueprint_can_be_failed_and_then_solved_by_keyboard_on_a_phones_screen(page, names):
     page.set_viewport_size(PHONE)
     open_solved_puzzles(page)
-    for name in filter(games.blueprint, PUZZLES):
+    for name in names:
         board = puzzles_blueprint_on_a_phone(page, name)
         screen = board.locator("dialog")
         failing = max((each for each in designs(name) if each["verdict"] != "holds"), key=lambda each: len(each["why"]))
@@ -75,12 +76,6 @@ def test_the_covers_blueprint_works_from_a_file_and_leads_to_the_third_round(pag
     expect(board.locator(".db-title")).to_have_text("Make $40 appear")
 
 
-def test_a_design_cannot_be_shipped_until_every_decision_is_made(page):
-    board = covers_blueprint(page)
-    ship(board, ("before",))
-    expect(board.locator(".db-note")).to_have_text("Pick an answer to each question first.")
-
-
 def test_the_attack_plays_to_its_verdict_unattended(page):
     page.clock.install()
     board = covers_blueprint(page)
@@ -105,22 +100,20 @@ def test_after_a_failure_the_blueprint_keeps_the_choices_and_reopens_a_wrong_one
     expect(board.locator(".db-version")).to_contain_text("$40 vanished")
 
 
-@pytest.mark.parametrize("theme", ["light", "dark"])
-def test_the_blueprint_the_verdict_and_the_closing_screen_are_accessible(page, theme):
+def test_the_blueprint_the_verdict_and_the_closing_screen_are_accessible(page):
     name = "a majority with a liar"
     page.set_viewport_size(PHONE)
-    page.emulate_media(color_scheme=theme)
     open_solved_puzzles(page)
     board = puzzles_blueprint_on_a_phone(page, name)
-    assert not barriers(page)
+    assert not barriers_in_either_theme(page)
     ship(board, next(each for each in designs(name) if each["verdict"] == "holds")["keys"])
     board.get_by_role("button", name="Skip to the verdict").click()
-    assert not barriers(page)
+    assert not barriers_in_either_theme(page)
     board.get_by_role("button", name="Finish", exact=True).click()
-    assert not barriers(page)
+    assert not barriers_in_either_theme(page)
 
 
-def test_a_blueprint_asks_one_question_at_a_time_under_its_own_comic_strip(page):
+def test_a_blueprint_asks_one_question_at_a_time_and_cannot_be_shipped_until_all_are_answered(page):
     board = covers_blueprint(page)
     first, second = games.blueprint("cover-hasty").decisions
     expect(board.locator(".db-panel")).to_have_text([panel.text for panel in first.situation])
@@ -130,6 +123,8 @@ def test_a_blueprint_asks_one_question_at_a_time_under_its_own_comic_strip(page)
     expect(board.locator("[data-do^='option 1']").first).to_be_focused()
     board.get_by_role("button", name="Save, then announce Change").press("Enter")
     expect(board.locator("[data-do='option 0 before'][aria-pressed=true]")).to_be_focused()
+    board.locator("[data-do=ship]").press("Enter")
+    expect(board.locator(".db-note")).to_have_text("Pick an answer to each question first.")
 
 
 def test_only_after_a_win_does_the_blueprint_say_why_the_other_answers_fail(page):

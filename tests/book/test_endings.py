@@ -8,8 +8,6 @@ from playwright.sync_api import expect
 from tests.book.playing import bet, board_of, press, win_by_keyboard
 from tools.bundle_pictures import _needed
 
-pytestmark = pytest.mark.browser
-
 PHONE = {"width": 390, "height": 844}
 COUNT_TWICE = ("deliver a>b Marker", "deliver a>c Marker", "timer b", "deliver b>c Marker", "deliver b>c Money")
 MISS_THE_PAYMENT = ("timer b", "deliver a>b Marker", "deliver a>c Marker")
@@ -24,16 +22,19 @@ def win_the_cover(page):
     return board
 
 
-def test_a_win_gives_the_characters_the_whole_stage_without_making_a_phone_scroll(page):
+@pytest.mark.browser
+def test_a_win_on_a_phone_shows_the_characters_and_the_next_rounds_button_without_scrolling(page):
     board = win_the_cover(page)
-    parts = (".db-verdict", ".db-puppet", ".db-reaction")
-    headline, character, remark = (board.locator(part).first.bounding_box() for part in parts)
-    assert headline["y"] + headline["height"] < character["y"] < remark["y"] - character["height"]
+    expect(board.locator(".db-puppet").first).to_be_in_viewport()
     expect(board.locator(".db-card").first).not_to_be_in_viewport(ratio=0.1)
     assert "committed" in board.locator(".db-stage").aria_snapshot()
     assert board.locator("dialog").evaluate("dialog => dialog.scrollHeight - dialog.clientHeight") == 0
+    invitation = board.get_by_role("button", name="Round 2")
+    expect(invitation).to_be_focused()
+    expect(invitation).to_be_in_viewport(ratio=1)
 
 
+@pytest.mark.browser
 def test_a_book_that_was_built_without_the_pictures_ends_with_the_headline_and_the_cards(page):
     page.route("**/pictures.css*", lambda route: route.fulfill(body="", content_type="text/css"))
     board = win_the_cover(page)
@@ -45,6 +46,7 @@ def test_every_picture_in_a_comic_strip_or_a_tableau_is_in_the_built_book(book):
     assert _needed() - {path.stem for path in (book / "_static/live/pictures").iterdir()} == set()
 
 
+@pytest.mark.browser
 def test_the_pony_appears_only_when_its_own_guarantee_breaks(page):
     page.goto("/book/puzzles.html")
     board = board_of(page, "money in flight")
@@ -59,11 +61,3 @@ def test_the_pony_appears_only_when_its_own_guarantee_breaks(page):
     expect(ann).to_contain_text("Pony: $320")
     press(board, "declare")
     expect(ann).to_contain_text("Puppy")
-
-
-def test_on_a_phone_the_button_for_the_next_round_follows_the_explanation(page):
-    board = win_the_cover(page)
-    invitation, why = board.get_by_role("button", name="Round 2"), board.locator(".db-note .db-said").bounding_box()
-    expect(invitation).to_be_focused()
-    expect(invitation).to_be_in_viewport(ratio=1)
-    assert invitation.bounding_box()["y"] >= why["y"] + why["height"]

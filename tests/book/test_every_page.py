@@ -1,7 +1,8 @@
 """The checks that every built page must pass in a browser.
 
-Loading a page takes longer than checking it, so each page is opened only twice: from a file on a light desktop, and
-over HTTP on a dark phone. The tests of one page share those windows.
+Loading a page takes longer than most checks, so the tests of one page share a window: over HTTP, where its cells are
+live, on a light desktop. The checks that are slow or need another window run on a sample of the pages, and on the
+others before a release.
 """
 
 from __future__ import annotations
@@ -10,9 +11,22 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 import pytest
-from playwright.sync_api import Browser
+from playwright.sync_api import Browser, Page
 
-from tests.book.reader import DESK, OPEN, PAGES, PHONE, Reader, barriers, collisions, turn
+from tests.book.reader import (
+    CONTRAST,
+    DESK,
+    ON_A_PHONE,
+    OPEN,
+    PAGES,
+    PHONE,
+    Reader,
+    barriers,
+    collisions,
+    sweep,
+    switch_theme,
+    turn,
+)
 
 pytestmark = pytest.mark.browser
 
@@ -23,27 +37,38 @@ WATCH_SHIFTS = """
     for (const entry of list.getEntries()) if (!entry.hadRecentInput) window.shifted += entry.value;
   }).observe({type: "layout-shift", buffered: true});
 """
+SETTLE = """async () => {
+  await document.fonts.ready;
+  for (let frame = 0; frame < 3; frame++) await new Promise(requestAnimationFrame);
+}"""
 DIALS = "article .ds-dial input[type=range]"
+CHAPTER = "chapters/transactions/two_phase_commit"
+LAID_OUT_ON_LOADING = ("book/index", "book/puzzles")
+"""The pages whose boards choose between a desktop's layout and a phone's when they load."""
 
 
 class Visit(NamedTuple):
-    desk: Reader
-    phone: Reader
+    name: str
+    reader: Reader
     shift: float
 
 
 @pytest.fixture(scope="module", params=[*PAGES, "search"])
 def visit(request: pytest.FixtureRequest, browser: Browser, origins: dict[str, str]) -> Iterator[Visit]:
-    """Open a page in both windows, and note how far its layout shifted before any bet was revealed."""
-    desk, phone = Reader(browser, origins["file"], "light", DESK), Reader(browser, origins["http"], "dark", PHONE)
-    desk.page.add_init_script(WATCH_SHIFTS)
-    desk.open(f"{request.param}.html", whole=False).wait_for_timeout(100)
-    shift = desk.page.evaluate("window.shifted")
-    desk.page.evaluate(OPEN)
-    phone.open(f"{request.param}.html")
-    yield Visit(desk, phone, shift)
-    desk.context.close()
-    phone.context.close()
+    """Open a page, and note how far its layout shifted before any bet was revealed."""
+    reader = Reader(browser, origins["http"], "light", DESK)
+    reader.page.add_init_script(WATCH_SHIFTS)
+    reader.open(f"{request.param}.html", whole=False).evaluate(SETTLE)
+    shift = reader.page.evaluate("window.shifted")
+    reader.page.evaluate(OPEN)
+    yield Visit(request.param, reader, shift)
+    reader.context.close()
+
+
+def assert_every_formula_is_drawn(page: Page) -> None:
+    assert page.locator("mjx-container").count() == page.locator("article .math").count(), page.url
+    # MathJax renders even invalid formulas, and reports the error only in these elements.
+    assert page.locator("mjx-merror, [data-mjx-error]").all_inner_texts() == [], page.url
 
 
 def test_the_layout_does_not_shift_while_a_page_loads(visit):
@@ -51,45 +76,57 @@ def test_the_layout_does_not_shift_while_a_page_loads(visit):
 
 
 def test_every_formula_is_drawn(visit):
-    for page in (visit.desk.page, visit.phone.page):
-        assert page.locator("mjx-container").count() == page.locator("article .math").count()
-        # MathJax renders even invalid formulas, and reports the error only in these elements.
-        assert page.locator("mjx-merror, [data-mjx-error]").all_inner_texts() == []
+    assert_every_formula_is_drawn(visit.reader.page)
 
 
-def test_a_page_has_no_serious_accessibility_violations_in_either_theme(visit):
-    page = visit.desk.page
-    assert barriers(page) == []
-    page.emulate_media(color_scheme="dark")
-    page.locator("html[data-theme=dark]").wait_for()
-    assert barriers(page, "color-contrast") == []
-
-
-def test_a_page_does_not_scroll_sideways_on_a_narrow_phone(visit):
-    page = visit.phone.page
-    page.locator("article details").evaluate_all("folds => folds.forEach(fold => { fold.open = true; })")
-    page.wait_for_timeout(50)
-    assert page.evaluate("document.documentElement.scrollWidth") <= PHONE["width"]
+def test_a_page_has_no_serious_accessibility_violations_apart_from_contrast(visit):
+    assert barriers(visit.reader.page, without=CONTRAST) == []
 
 
 def test_every_dial_responds_to_the_keyboard(visit):
-    on_the_desk = visit.desk.page.locator(DIALS).all()
-    assert on_the_desk or "two_phase_commit" not in visit.desk.page.url, "the selector no longer finds the dials"
-    for dial in [*on_the_desk, *visit.phone.page.locator(DIALS).all()[:1]]:
+    dials = visit.reader.page.locator(DIALS).all()
+    assert dials or visit.name != CHAPTER, "the selector no longer finds the dials"
+    for dial in dials:
         assert turn(dial) == (True, True), "a dial moves, and the words or the drawing beside it do not"
         # The calculator makes no prediction for unsafe quorums, so its other dials would change nothing.
         if "quorums don't intersect" in dial.locator("xpath=ancestor::figure[1]").locator("output").inner_text():
             dial.press("ArrowLeft")
 
 
+def test_a_page_does_not_scroll_sideways_on_a_narrow_phone(visit):
+    page = visit.reader.page
+    page.set_viewport_size(PHONE)
+    if visit.name in LAID_OUT_ON_LOADING:
+        page.reload()
+    page.locator("article details").evaluate_all("folds => folds.forEach(fold => { fold.open = true; })")
+    page.evaluate(SETTLE)
+    assert page.evaluate("document.documentElement.scrollWidth") <= PHONE["width"]
+
+
 def test_a_page_makes_no_external_requests_and_logs_no_errors(visit):
-    for reader in (visit.desk, visit.phone):
-        assert reader.foreign == []
-        assert reader.complaints == []
+    assert visit.reader.foreign == []
+    assert visit.reader.complaints == []
+
+
+@sweep([*PAGES, "search"], "book/index", "book/puzzles", "book/reference_labs", CHAPTER)
+def test_a_page_works_from_a_file_and_has_enough_contrast_in_either_theme(reader, names):
+    for name in names:
+        page = reader.open(f"{name}.html")
+        assert_every_formula_is_drawn(page)
+        for theme in ("dark", "light"):
+            switch_theme(page, theme)
+            assert barriers(page, only=CONTRAST) == [], (name, theme)
+        assert reader.foreign == reader.complaints == [], name
+
+
+@ON_A_PHONE
+def test_a_dial_responds_on_a_phone(reader):
+    assert turn(reader.open(f"{CHAPTER}.html").locator(DIALS).first) == (True, True)
 
 
 @pytest.mark.parametrize("reader", [("file", "light", {"width": 390, "height": 844})], indirect=True, ids=["phone"])
-def test_no_labels_collide_in_the_chinese_figures_on_a_phone(reader, book):
-    chapters = [name for name in PAGES if "<text" in (book / f"zh/{name}.html").read_text(encoding="utf-8")]
-    assert len(chapters) > 20
+@sweep(PAGES, CHAPTER, "chapters/computing/scheduling")
+def test_no_labels_collide_in_the_chinese_figures_on_a_phone(reader, book, names):
+    chapters = [name for name in names if "<text" in (book / f"zh/{name}.html").read_text(encoding="utf-8")]
+    assert chapters
     assert {name: found for name in chapters if (found := collisions(reader.open(f"zh/{name}.html")))} == {}

@@ -77,10 +77,8 @@ def opened(browser: Browser, address: str) -> Iterator[Visit]:
     visited.page.context.close()
 
 
-@pytest.mark.parametrize("theme", ["light", "dark"])
-def test_arrow_keys_move_a_dial_and_update_the_figure_and_its_summary(opened: Visit, theme: str) -> None:
+def test_arrow_keys_move_a_dial_and_update_the_figure_and_its_summary(opened: Visit) -> None:
     page = opened.page
-    page.evaluate("theme => document.documentElement.dataset.theme = theme", theme)
     picture, output = page.locator("#one g.ds-frame"), page.locator("#one output")
     before = picture.inner_html()
     assert output.inner_text() == draw(4, 10).summary

@@ -5,8 +5,16 @@ from __future__ import annotations
 import pytest
 from playwright.sync_api import expect
 
-from tests.book.playing import bet, break_the_false_guarantees, break_the_guarantee, open_the_stress_test, press
-from tests.book.reader import barriers
+from tests.book.playing import (
+    bet,
+    board_of,
+    break_the_false_guarantees,
+    break_the_guarantee,
+    open_puzzle,
+    open_the_stress_test,
+    press,
+)
+from tests.book.reader import barriers_in_either_theme
 
 pytestmark = pytest.mark.browser
 
@@ -19,13 +27,6 @@ def deliver_after_failing(board):
 
 def lose_the_order(board):
     press(board, "deliver customer", "next", "plug", "start", "timer customer", "deliver customer")
-
-
-def open_puzzle(page, name):
-    page.goto("/book/puzzles.html")
-    board = page.locator(f"[data-boards={name}]")
-    board.scroll_into_view_if_needed()
-    return board
 
 
 def test_breaking_the_first_guarantee_earns_the_star_and_the_model_checker_then_confirms_a_right_bet(page):
@@ -57,63 +58,53 @@ def test_after_a_right_bet_the_player_can_break_the_other_guarantee_and_go_strai
     expect(board.locator(".db-invitation")).to_have_text("Round 2: break the next version")
 
 
-def test_after_a_wrong_bet_the_player_is_asked_to_break_that_guarantee_and_may_skip_it(page):
+def test_after_a_wrong_bet_only_that_guarantee_can_be_broken_and_the_player_may_skip_it(page):
     board = open_puzzle(page, SHOP)
     lose_the_order(board)
+    expect(board.locator(".db-rule")).to_contain_text("asks the warehouse")
     bet(board, rightly=False)
     expect(board.locator(".db-message")).to_contain_text("you bet on the false one")
+    expect(board.locator(".db-rule")).to_contain_text("if it times out")
+    lose_the_order(board)
+    board.locator("[aria-busy=false]").wait_for()
     expect(board.locator(".db-wording")).to_have_text("A timeout means that Mia’s order has failed.")
+    assert not board.locator(".db-verdict").count()
     board.get_by_role("button", name="Skip").click()
     expect(board.locator(".db-headline")).to_have_text("This guarantee holds")
 
 
-def test_the_true_guarantee_is_not_always_in_the_same_place_in_the_bet(page):
+def test_a_bet_shows_the_rule_behind_each_guarantee_and_the_true_one_is_not_always_in_the_same_place(page):
     page.goto("/book/puzzles.html")
     places = set()
     for name in ("a-deaf-bank", "a-file-moves-slowly", "money-in-flight", SHOP):
-        board = page.locator(f"[data-boards={name}]")
-        board.scroll_into_view_if_needed()
+        board = board_of(page, name)
         break_the_guarantee(board)
         press(board, "bet")
-        truth = board.evaluate("place => book.levels[place.dataset.shown].guarantees[2].text")
+        _, false, true = board.evaluate("place => book.levels[place.dataset.shown].guarantees")
         expect(board.locator(".db-candidate")).to_have_count(2)
-        places.add(board.locator(".db-assertion").all_text_contents().index(truth))
+        for each in (false, true):
+            expect(board.get_by_role("button", name=each["text"]).locator(".db-grounds")).to_have_text(each["rule"])
+        places.add(board.locator(".db-assertion").all_text_contents().index(true["text"]))
+        if len(places) == 2:
+            break
     assert places == {0, 1}
 
 
-def test_the_true_guarantee_can_be_attacked_from_a_fresh_start_before_the_model_checker_takes_over(page):
+def test_the_true_guarantee_can_be_attacked_afresh_and_all_else_waits_until_the_model_checker_has_settled_it(page):
     board = open_puzzle(page, SHOP)
-    break_the_false_guarantees(board)
-    press(board, "reset")
-    expect(board.get_by_role("group", name="Shop", exact=True)).to_contain_text("No order yet")
-    expect(board.locator(".db-wording")).to_have_text("Mia never gets a bike without paying.")
-    assert not board.locator("[data-do='round 2']").count()
-    press(board, "declare")
-    expect(board.locator(".db-verdict")).to_have_text("No free bikes")
-
-
-def reach_the_last_guarantee(board):
     lose_the_order(board)
     bet(board, rightly=False)
     deliver_after_failing(board)
     press(board, "reset")
-
-
-def test_the_true_guarantee_points_to_the_model_checker_and_its_hint_names_the_right_button(page):
-    board = open_puzzle(page, SHOP)
-    reach_the_last_guarantee(board)
-    expect(board.locator(".db-remark")).to_contain_text("The model checker can then try")
+    expect(board.get_by_role("group", name="Shop", exact=True)).to_contain_text("No order yet")
+    expect(board.locator("[aria-busy=false] .db-wording")).to_have_text("Mia never gets a bike without paying.")
+    assert not board.locator("[data-do='round 2'], [data-do=hunt]").count()
     press(board, "hint")
     expect(board.locator(".db-message")).to_contain_text("Press Hint again")
     expect(board.locator("[data-do=hint]")).to_have_text("Hint")
-
-
-def test_the_bonus_challenges_wait_until_the_last_guarantee_is_settled(page):
-    board = open_puzzle(page, SHOP)
-    reach_the_last_guarantee(board)
-    expect(board.locator("[aria-busy=false] .db-wording")).to_have_text("Mia never gets a bike without paying.")
-    assert not board.locator("[data-do=hunt]").count()
     press(board, "declare")
+    expect(board.locator(".db-verdict")).to_have_text("No free bikes")
+    expect(board.locator("[data-do='round 2']")).to_be_visible()
     expect(board.locator("[data-do=hunt]")).to_be_visible()
 
 
@@ -125,16 +116,6 @@ def test_an_undo_before_the_bet_brings_back_the_first_guarantee_instead_of_givin
     expect(board.locator(".db-wording")).to_have_text("The shop never forgets to ask for Mia’s bike.")
     press(board, "deliver customer")
     expect(board.locator("[data-do=bet]")).to_be_visible()
-
-
-def test_once_the_bet_is_placed_the_first_guarantee_cannot_be_broken_again(page):
-    board = open_puzzle(page, SHOP)
-    lose_the_order(board)
-    bet(board, rightly=False)
-    lose_the_order(board)
-    board.locator("[aria-busy=false]").wait_for()
-    expect(board.locator(".db-wording")).to_have_text("A timeout means that Mia’s order has failed.")
-    assert not board.locator(".db-verdict").count()
 
 
 def test_a_guarantee_cannot_be_broken_before_the_engineer_has_made_it(page):
@@ -151,6 +132,8 @@ def test_the_board_says_when_a_run_can_no_longer_break_the_guarantee(page):
     expect(board.locator(".db-remark")).to_contain_text("Dead end. Even a lost “Ship #1” counts as asking")
     press(board, "rewind")
     expect(board.get_by_role("group", name="Shop", exact=True)).to_contain_text("No order yet")
+    press(board, "deliver customer", "all", "lose shop>warehouse")  # a loss that isn't a win has a reason of its own
+    expect(board.locator(".db-remark")).to_contain_text("make the shop forget to ask for the bike")
 
 
 def test_the_gold_ring_forfeits_the_star_until_a_guarantee_is_broken_without_it(page):
@@ -189,17 +172,15 @@ def test_a_link_replays_a_crash_and_a_timer_that_have_no_buttons(page):
     assert not errors
 
 
-@pytest.mark.parametrize("theme", ["light", "dark"])
-def test_the_guarantees_and_their_endings_fit_a_phone_and_are_accessible(page, theme):
+def test_the_guarantees_and_their_endings_fit_a_phone_and_are_accessible(page):
     page.set_viewport_size({"width": 390, "height": 844})
-    page.emulate_media(color_scheme=theme)
     board = open_puzzle(page, SHOP)
     board.get_by_role("button", name="Play").click()
 
     def check():
         board.locator("[aria-busy=false]").wait_for()
         assert board.locator("dialog").evaluate("screen => screen.scrollHeight <= screen.clientHeight")
-        assert not barriers(page)
+        assert not barriers_in_either_theme(page)
 
     lose_the_order(board)
     check()
@@ -224,38 +205,6 @@ def test_the_model_checker_can_be_called_before_any_attack_on_the_last_guarantee
     expect(board.locator(".db-note")).not_to_contain_text("null")
 
 
-def test_the_covers_tabs_give_way_to_a_to_do_list(page):
-    page.set_viewport_size({"width": 1440, "height": 900})
-    open_the_stress_test(page)
-    votes = ("deliver coordinator>p1", "deliver coordinator>p2", "deliver p1", "deliver p2")
-    press(page.locator(".board-place"), *votes)
-    expect(page.locator(".db-todo")).to_be_visible()
-    expect(page.locator(".board-levels")).to_be_hidden()
-
-
-def test_each_guarantee_highlights_the_rule_that_it_rests_on(page):
-    board = open_puzzle(page, SHOP)
-    lose_the_order(board)
-    expect(board.locator(".db-rule")).to_contain_text("asks the warehouse")
-    bet(board, rightly=False)
-    expect(board.locator(".db-rule")).to_contain_text("if it times out")
-
-
-def test_no_empty_box_is_left_where_the_stake_was_once_the_last_guarantee_holds(page):
-    board = open_puzzle(page, "a-deaf-bank")
-    expect(board.locator(".db-stake")).to_be_visible()
-    break_the_false_guarantees(board)
-    press(board, "declare")
-    board.locator(".db-stamp .db-held").wait_for()
-    expect(board.locator(".db-stake")).to_be_hidden()
-
-
-def test_a_dead_end_after_a_loss_explains_why_the_loss_was_not_a_win(page):
-    board = open_puzzle(page, SHOP)
-    press(board, "deliver customer", "all", "lose shop>warehouse")
-    expect(board.locator(".db-remark")).to_contain_text("make the shop forget to ask for the bike")
-
-
 def test_the_guarantee_stays_in_sight_throughout_a_normal_run(page):
     board = open_puzzle(page, "a-page-for-two-for-a-while")
     guarantee = board.locator(".db-guarantee").text_content()
@@ -276,13 +225,3 @@ def test_a_link_that_is_opened_while_its_board_is_loading_shares_that_download_a
     assert page.locator("script[src$='a-deaf-bank.js']").count() == 1
     held[0].fallback()
     expect(board.get_by_role("slider")).to_be_visible()
-
-
-def test_the_bet_shows_the_rule_that_each_guarantee_rests_on(page):
-    board = open_puzzle(page, "a-deaf-bank")
-    break_the_guarantee(board)
-    press(board, "bet")
-    for guarantee in board.evaluate("place => book.levels[place.dataset.shown].guarantees.slice(1)"):
-        expect(board.get_by_role("button", name=guarantee["text"]).locator(".db-grounds")).to_have_text(
-            guarantee["rule"]
-        )

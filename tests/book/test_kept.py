@@ -9,7 +9,6 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, BrowserContext, Locator, Page, expect
 
-from tests.book.conftest import serving
 from tests.book.reader import OPEN, PATIENCE_MILLISECONDS
 
 pytestmark = pytest.mark.browser
@@ -59,12 +58,11 @@ def says(place: Locator, words: str) -> None:
 
 
 @pytest.fixture
-def desk(browser: Browser, book: Path) -> Iterator[Desk]:
-    with serving(book) as address:
-        context = browser.new_context()
-        context.set_default_timeout(PATIENCE_MILLISECONDS)
-        yield Desk(context, f"{address}/{CHAPTER}")
-        context.close()
+def desk(browser: Browser, origins: dict[str, str]) -> Iterator[Desk]:
+    context = browser.new_context(reduced_motion="reduce")
+    context.set_default_timeout(PATIENCE_MILLISECONDS)
+    yield Desk(context, f"{origins['http']}/{CHAPTER}")
+    context.close()
 
 
 KEEP = "([name, kept]) => localStorage.setItem(name, JSON.stringify(kept))"

@@ -16,8 +16,6 @@ from tests.repository import ROOT
 
 pytestmark = pytest.mark.browser
 
-PATIENCE_MILLISECONDS = 120_000  # The whole test takes less than a minute on an idle machine.
-
 
 @pytest.fixture
 def address(tmp_path: Path) -> Iterator[str]:
@@ -54,10 +52,8 @@ def change(page: Page, line: str, new: str) -> None:
 
 
 def test_a_reader_can_run_edit_save_and_reopen_a_chapter(browser: Browser, address: str) -> None:
-    expect.set_options(timeout=PATIENCE_MILLISECONDS)
     reader = Reader(browser, address, "light", DESK)
     page = reader.page
-    page.set_default_timeout(PATIENCE_MILLISECONDS)
     page.goto(address)
     page.get_by_role("link", name="Two-phase commit", exact=True).click()
     # An untrusted notebook would show text instead of figures.
@@ -100,10 +96,8 @@ def test_a_reader_can_run_edit_save_and_reopen_a_chapter(browser: Browser, addre
 
 
 def test_the_board_widget_plays_a_game_and_a_replay_in_the_theme_of_jupyterlab(browser: Browser, address: str) -> None:
-    expect.set_options(timeout=PATIENCE_MILLISECONDS)
     reader = Reader(browser, address, "light", DESK)
     page = reader.page
-    page.set_default_timeout(PATIENCE_MILLISECONDS)
     page.goto(address)
     page.get_by_role("link", name="Two-phase commit", exact=True).click()
     expect(page.locator("#jp-main-statusbar")).to_contain_text("Idle")

@@ -4,14 +4,18 @@ from __future__ import annotations
 
 import pytest
 
-from tests.book.reader import ON_A_PHONE, PAGES, PHONE, Reader
+from tests.book.reader import ON_A_PHONE, PHONE, Reader
 
 pytestmark = pytest.mark.browser
 
 
 @ON_A_PHONE
-def test_a_long_line_of_code_wraps_with_a_hanging_indent(reader: Reader) -> None:
-    source = reader.open("chapters/consistency/consensus.html").locator(".ds-source pre").first
+def test_a_long_line_of_code_is_not_clipped_but_wraps_with_a_hanging_indent(reader: Reader) -> None:
+    page = reader.open("chapters/transactions/two_phase_commit.html")
+    listings = page.locator(".cell_input pre:visible")
+    assert listings.count() > 10
+    assert listings.evaluate_all("all => all.filter(pre => pre.scrollWidth > pre.clientWidth + 1).length") == 0
+    source = page.locator(".ds-source pre").first
     lefts = source.locator(".line").evaluate_all(
         """lines => lines.map((line) => {
           const text = document.createRange();
@@ -25,13 +29,6 @@ def test_a_long_line_of_code_wraps_with_a_hanging_indent(reader: Reader) -> None
     assert all(later > first for first, *more in lefts for later in more)
 
 
-@ON_A_PHONE
-def test_no_code_is_clipped_on_a_phone(reader: Reader) -> None:
-    listings = reader.open("chapters/transactions/two_phase_commit.html").locator(".cell_input pre:visible")
-    assert listings.count() > 10
-    assert listings.evaluate_all("all => all.filter(pre => pre.scrollWidth > pre.clientWidth + 1).length") == 0
-
-
 @pytest.mark.parametrize("reader", [("http", "light", PHONE)], indirect=True, ids=["phone"])
 def test_a_tap_on_wrapped_code_puts_the_caret_there(reader: Reader) -> None:
     reader.page.route("**/worker.js*", lambda route: route.abort())  # The test doesn't need Python.
@@ -42,17 +39,12 @@ def test_a_tap_on_wrapped_code_puts_the_caret_there(reader: Reader) -> None:
 
 
 @ON_A_PHONE
-def test_the_menu_buttons_open_the_sidebars_on_a_phone(reader: Reader) -> None:
+def test_the_menu_buttons_open_the_sidebars_on_a_phone_and_choosing_a_section_closes_them(reader: Reader) -> None:
     page = reader.open("book/how_to_read.html")
     for side in ("primary", "secondary"):
         page.locator(f".bd-header-article .{side}-toggle").click()
         assert page.locator(f"#pst-{side}-sidebar-modal").evaluate("menu => menu.open")
         page.keyboard.press("Escape")
-
-
-@ON_A_PHONE
-def test_the_table_of_contents_closes_when_a_section_is_chosen_on_a_phone(reader: Reader) -> None:
-    page = reader.open("book/how_to_read.html")
     page.locator(".bd-header-article .secondary-toggle").click()
     drawer = page.locator("#pst-secondary-sidebar-modal")
     drawer.locator("a[href^='#']").last.click()
@@ -66,17 +58,12 @@ def test_only_editable_cells_are_labelled_as_such(reader: Reader) -> None:
     assert page.locator(".cell:not(.tag_live) .cell_input").evaluate_all(labels) == ["none"]
 
 
-def test_a_printed_chapter_has_no_labels_of_folded_cells(reader: Reader) -> None:
+def test_a_printed_chapter_has_its_text_without_the_navigation_or_the_labels_of_folded_cells(reader: Reader) -> None:
     page = reader.open("chapters/computing/partitioning.html")
     labels = page.locator(".cell summary:visible, .bet-setup summary:visible")
     assert labels.count() > 0
     page.emulate_media(media="print")
     assert labels.count() == 0
-
-
-def test_a_printed_page_has_the_text_without_the_navigation(reader: Reader) -> None:
-    page = reader.open(f"{PAGES[0]}.html")
-    page.emulate_media(media="print")
     assert page.locator(".bd-sidebar-primary").is_hidden()
     assert page.locator("article h1").is_visible()
     assert page.evaluate("getComputedStyle(document.querySelector('article')).color") == "rgb(0, 0, 0)"

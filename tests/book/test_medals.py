@@ -6,7 +6,7 @@ import pytest
 from playwright.sync_api import expect
 
 from book.game import games
-from tests.book.playing import open_solved_puzzles, press
+from tests.book.playing import board_of, open_puzzle, open_solved_puzzles, press
 
 pytestmark = pytest.mark.browser
 
@@ -14,16 +14,13 @@ pytestmark = pytest.mark.browser
 @pytest.fixture
 def board(page):
     open_solved_puzzles(page)
-    board = page.locator("[data-boards=a-shop-and-its-warehouse]")
-    board.scroll_into_view_if_needed()
+    board = board_of(page, "a shop and its warehouse")
     press(board, "hunt")
     return board
 
 
 def test_medals_are_hidden_until_the_puzzle_is_solved_but_can_be_earned_before(page):
-    page.goto("/book/puzzles.html")
-    board = page.locator("[data-boards=a-page-for-two]")
-    board.scroll_into_view_if_needed()
+    board = open_puzzle(page, "a-page-for-two")
     press(board, "deliver r1>cache", "lose cache>r1", "timer r1 patience", "timer r2 come", "deliver r2>cache")
     board.locator("[data-do=finale]").wait_for()
     assert not board.locator(".db-medal, .db-result, [data-do=hunt]").count()
@@ -51,7 +48,7 @@ def test_a_medal_is_awarded_with_its_finding_and_kept_after_a_reload(board):
     press(board, "reset")
     expect(board.locator(".db-result")).to_have_count(0)
     board.page.reload()
-    board.scroll_into_view_if_needed()
+    board_of(board.page, "a shop and its warehouse")
     press(board, "hunt")
     expect(board.get_by_role("button", name="Medal earned")).to_contain_text(experiment.finding)
 

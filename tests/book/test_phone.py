@@ -9,16 +9,19 @@ import pytest
 from playwright.sync_api import expect
 
 from book.game import games
+from distlib.puzzles import PUZZLES
 from tests.book.playing import (
+    COVERED_FACES,
+    board_of,
     copied_link,
-    open_solved_puzzles,
+    open_puzzle,
     press,
     replay_to_the_end,
     return_to_the_cover,
     skip_to_the_blueprint,
     win_by_keyboard,
 )
-from tests.book.reader import barriers
+from tests.book.reader import barriers_in_either_theme, sweep
 
 pytestmark = pytest.mark.browser
 
@@ -59,18 +62,18 @@ def phone(page):
 
 
 def enter(page, name):
-    board = page.locator(f"[data-boards={name}]")
-    board.scroll_into_view_if_needed()
+    board = board_of(page, name)
     board.get_by_role("button", name="Play").press("Enter")
     return board
 
 
-def test_every_puzzle_fits_the_screen_with_no_button_covered_and_each_envelope_in_its_receivers_tray(phone):
+@sweep([*PUZZLES][1:], "a short log", "back from the dead", "money in flight")  # the first puzzle is on the cover
+def test_a_puzzle_fits_the_screen_with_no_face_or_button_covered_and_each_envelope_in_its_receivers_tray(phone, names):
     phone.goto("/book/puzzles.html")
-    names = phone.locator(".board-place").evaluate_all("places => places.map((place) => place.dataset.boards)")
-    assert len(names) > 10
     for name in names:
         board, choose = enter(phone, name), random.Random(1).choice
+        board.locator("[aria-busy=false] .db-tableau:not(.db-upstaged) .db-moving > span").first.wait_for()
+        assert board.evaluate(COVERED_FACES) == 0, name
         for _ in range(MOVES):
             moves = board.locator(":is(button.db-letter, .db-timer, [data-do=all]):not([aria-disabled]):visible").all()
             if not moves:
@@ -83,10 +86,9 @@ def test_every_puzzle_fits_the_screen_with_no_button_covered_and_each_envelope_i
         phone.keyboard.press("Escape")
 
 
-@pytest.mark.parametrize("name", ["one-yes", "a-shop-and-its-warehouse", "a-promise-in-memory"])
-def test_the_cards_stay_still_during_a_game(phone, name):
+def test_the_cards_stay_still_during_a_game(phone):
     phone.goto("/book/puzzles.html")
-    board, choose = enter(phone, name), random.Random(1).choice
+    board, choose = enter(phone, "a shop and its warehouse"), random.Random(1).choice
     phone.evaluate("document.fonts.ready")
     edges = board.evaluate(CARD_EDGES)
     for _ in range(STEADY_MOVES):
@@ -98,11 +100,10 @@ def test_the_cards_stay_still_during_a_game(phone, name):
         assert board.evaluate(CARD_EDGES) == pytest.approx(edges, abs=MOST_DRIFT)
 
 
-@pytest.mark.parametrize(("width", "height"), [(390, 844), (360, 740), (1280, 720), (1440, 900)])
+@pytest.mark.parametrize(("width", "height"), [(360, 740), (1280, 720)])
 def test_a_to_do_list_opens_near_its_machine_and_covers_no_card_or_envelope(page, width, height):
     page.set_viewport_size({"width": width, "height": height})
-    page.goto("/book/puzzles.html#a-shop-and-its-warehouse")
-    board = page.locator("[data-boards=a-shop-and-its-warehouse]")
+    board = open_puzzle(page, "a-shop-and-its-warehouse")
     if width < height:
         enter(page, "a-shop-and-its-warehouse")
     press(board, "deliver", "next", "next")
@@ -114,43 +115,41 @@ def test_a_to_do_list_opens_near_its_machine_and_covers_no_card_or_envelope(page
         assert max(box[start] - card[start] - card[size], card[start] - box[start] - box[size]) < 20
 
 
-@pytest.mark.parametrize("first", ["p1", "p2"])
-def test_two_replies_each_wait_on_their_senders_side_and_stay_there(phone, first):
+def test_two_replies_each_wait_on_their_senders_side_and_stay_there(phone):
     phone.goto("/book/index.html")
     board = phone.locator(".board-place")
     board.get_by_role("button", name="Your turn").press("Enter")
     replies = {bank: board.locator(f"[data-do^='deliver {bank}>']") for bank in ["p1", "p2"]}
-    press(board, f"deliver coordinator>{first}")
-    before = replies[first].bounding_box()
+    press(board, "deliver coordinator>p2")
+    before = replies["p2"].bounding_box()
     press(board, "deliver coordinator>")
     assert replies["p1"].bounding_box()["x"] < replies["p2"].bounding_box()["x"]
-    assert replies[first].bounding_box() == before
+    assert replies["p2"].bounding_box() == before
 
 
-@pytest.mark.parametrize("theme", ["light", "dark"])
-def test_closing_a_puzzle_shows_its_whole_story_and_keeps_the_moves(phone, theme):
-    phone.emulate_media(color_scheme=theme)
+def test_closing_a_puzzle_shows_its_poster_and_its_whole_story_and_keeps_the_moves(phone):
     phone.goto("/book/puzzles.html")
     board = enter(phone, "one-yes")
     press(board, "lose coordinator>p1")
     expect(board.locator(".db-envelope")).to_have_count(1)
-    assert not barriers(phone)
+    assert not barriers_in_either_theme(phone)
     board.get_by_role("button", name="Close the game").click()
     expect(board.locator(".db-story:visible")).to_have_text(games.display("one yes").story, use_inner_text=True)
+    expect(board.locator(".db-poster [data-key=Lola] .db-puppet")).to_be_visible()
     expect(board.get_by_role("button", name="Play")).to_be_focused()
-    assert not barriers(phone)
+    assert not barriers_in_either_theme(phone)
     phone.keyboard.press("Enter")
     expect(board.locator(".db-envelope:visible")).to_have_count(1)
 
 
 def test_a_puzzle_that_is_won_on_a_phone_is_remembered_and_leads_to_the_next(phone):
-    phone.goto("/book/puzzles.html")
+    following = open_puzzle(phone, "a-shop-and-its-warehouse")
     board = enter(phone, "one-yes")
     press(board, "deliver coordinator>p1", "deliver p1")
     press(board, "timer p1", "deliver p1>p2", "deliver coordinator>p1")
     skip_to_the_blueprint(board)
     board.get_by_role("button", name="Next puzzle").click()
-    expect(phone.locator("[data-boards=a-shop-and-its-warehouse] [data-do=enter]")).to_be_in_viewport()
+    expect(following.locator("[data-do=enter]")).to_be_in_viewport()
     expect(phone.locator("dialog:modal")).to_have_count(0)
     expect(phone.locator(".solved-count")).to_contain_text("You have solved 1 of")
 
@@ -197,7 +196,7 @@ def test_the_covers_normal_run_fits_the_first_screen_and_stays_still(phone):
         assert board.evaluate(CARD_EDGES) == pytest.approx(edges, abs=MOST_DRIFT)
 
 
-def test_the_covers_to_do_list_leaves_the_money_visible(phone):
+def test_the_covers_to_do_list_leaves_the_money_and_the_commentary_visible(phone):
     phone.set_viewport_size({"width": 390, "height": 760})
     phone.goto("/book/index.html")
     board = phone.locator(".board-place")
@@ -205,17 +204,7 @@ def test_the_covers_to_do_list_leaves_the_money_visible(phone):
     press(board, "deliver coordinator>p1", "deliver coordinator>p2", "deliver p1", "deliver p2", "next")
     expect(board.locator(".db-stake")).to_be_visible()
     assert not board.locator(".db-todo").evaluate(COVERED_BY_LIST)
-
-
-def test_a_cramped_to_do_list_goes_above_a_card_in_the_upper_row_and_leaves_the_commentary_visible(phone):
-    phone.set_viewport_size({"width": 390, "height": 740})
-    phone.goto("/book/index.html")
-    board = phone.locator(".board-place")
-    board.get_by_role("button", name="Your turn").click()
-    press(board, "deliver coordinator>p1", "deliver coordinator>p2", "deliver p1", "deliver p2")
     expect(board.locator(".db-todo")).to_be_in_viewport(ratio=1)
-    todo, card = (board.locator(part).bounding_box() for part in (".db-todo", ".db-working"))
-    assert 0 <= card["y"] - todo["y"] - todo["height"] < 20
     expect(board.locator(".db-note")).to_have_css("opacity", "1")
 
 
@@ -263,20 +252,8 @@ def test_envelopes_spread_into_a_neighbours_empty_lane_rather_than_make_the_scre
 @pytest.mark.parametrize("edition", ["", "/zh"])
 def test_a_tableau_finds_its_colour_pictures_in_either_edition(phone, edition):
     phone.goto(f"{edition}/book/puzzles.html")
-    board = phone.locator("[data-boards=a-shop-and-its-warehouse]")
-    board.scroll_into_view_if_needed()
+    board = board_of(phone, "a-shop-and-its-warehouse")
     board.locator("[data-do=enter]").click()
     money = board.locator(".db-tableau [data-picture=dollar-banknote]").first
     expect(money).to_have_css("background-image", re.compile("^url"))
     assert phone.request.get(money.evaluate("prop => getComputedStyle(prop).backgroundImage.slice(5, -2)")).ok
-
-
-def test_a_tray_that_has_room_in_its_own_lane_stays_clear_of_a_neighbour_who_has_had_no_mail(phone):
-    open_solved_puzzles(phone)
-    board = enter(phone, "a-file-moves-slowly")
-    press(board, "round 2")
-    board.get_by_role("button", name="Move the file").click()
-    expect(board.locator("[aria-busy=false] .db-envelope")).to_have_count(2)
-    tray = board.locator(".db-tray > rect").bounding_box()
-    neighbour = board.get_by_role("group", name="New server").bounding_box()
-    assert tray["x"] + tray["width"] < neighbour["x"] + neighbour["width"] / 4

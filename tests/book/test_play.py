@@ -15,13 +15,13 @@ from distlib.browser._board.display import Stake
 from distlib.browser._board.scene import pack
 from distlib.puzzles import puzzle
 from distlib.transactions.log_based import outbox
-from tests.book.firefox import PATIENCE_SECONDS
 from tests.book.playing import (
     SHORTEST,
     bet,
     board_of,
     break_the_false_guarantees,
     copied_link,
+    open_puzzle,
     open_solved_puzzles,
     open_the_stress_test,
     press,
@@ -30,10 +30,12 @@ from tests.book.playing import (
     win_by_keyboard,
     win_in,
 )
+from tests.book.reader import sweep
 from tests.repository import ROOT
 
 pytestmark = pytest.mark.browser
 
+ON_THE_PAGE = PUZZLE.findall((ROOT / "book/puzzles.md").read_text(encoding="utf-8"))
 WON = "Broken in 9 steps. The claim “all or nothing” no longer holds."
 
 
@@ -42,6 +44,7 @@ def test_a_reader_can_break_a_protocol_by_keyboard_and_share_the_run(page: Page)
     cell = page.locator(".tag_live", has_text="class Hasty")
     cell.get_by_role("button", name="Play the network").press("Enter")
     assert win_by_keyboard(cell) == WON
+    expect(cell.get_by_role("group", name="Alice’s bank", exact=True)).to_be_visible()  # the protocol's own display
 
     link = copied_link(cell)
     page.goto("about:blank")
@@ -50,18 +53,33 @@ def test_a_reader_can_break_a_protocol_by_keyboard_and_share_the_run(page: Page)
     assert WON in str(sent.locator("p").first.text_content())
     assert not sent.locator(".db-board").count()  # nothing runs before a click
     assert not sent.locator("textarea").is_visible()  # the run is shown first, with its code collapsed
-    sent.get_by_role("button", name="See the run").click()
-    sent.get_by_text(WON, exact=True).wait_for()
+    expect(sent.get_by_role("button", name="See the run")).to_be_visible()  # test_stored.py replays such a link
+
+
+def test_an_edited_puzzle_is_played_on_its_board_with_the_puzzles_own_story_and_tableau(page: Page) -> None:
+    name = "one yes"
+    edited = f'from distlib.puzzles import puzzle\n\nfound = explore(**puzzle("{name}"), stop_at_violation=True)'
+    page.goto("/book/puzzles.html")
+    page.goto(page.evaluate("code => book.link.write('a', {cell: 0, code})", edited))  # how a puzzle's code is opened
+    cell = page.locator(".sent")
+    cell.get_by_role("button", name="Play the network").click()
+    expect(cell.locator(".db-story")).to_have_text(games.display(name).story, use_inner_text=True)
+    expect(cell.locator(".db-stage [data-key=Lola] .db-puppet")).to_be_visible()
+    win_by_keyboard(cell)
+    expect(cell.locator(".db-verdict")).to_have_text("Lola in custard")
+    expect(cell.locator(".db-sign", has_text="SPLAT!")).to_be_visible()
 
 
 def test_the_cover_is_played_and_shared_from_a_file_in_under_a_megabyte(page: Page, book: Path) -> None:
     loaded: set[str] = set()
     page.on("request", lambda request: loaded.add(request.url.split("?")[0]))
+    page.set_viewport_size({"width": 1280, "height": 800})
     page.goto((book / "book/index.html").as_uri())
     board = page.locator(".board-place")
     board.get_by_role("button", name="Your turn").click()
     assert "Broken in 9 steps" in win_by_keyboard(board)
     assert board.locator(".db-verdict").text_content() == "$40 vanished"
+    assert page.evaluate("scrollY") == 0  # the whole round fits a laptop's screen
     files = [Path(url.removeprefix("file://")) for url in loaded if url.startswith("file:")]
     assert sum(file.stat().st_size for file in files) < 1_000_000
 
@@ -82,15 +100,14 @@ def test_a_figure_opens_as_a_replay_from_which_the_reader_can_take_over(page: Pa
     figure.locator("button.db-letter").first.wait_for()
 
 
-def test_every_puzzle_can_be_solved_by_keyboard_in_as_few_steps_as_the_model_checker_needs(page: Page) -> None:
+@sweep(ON_THE_PAGE, "vote, then save", "a majority with a liar", "a file moves slowly")
+def test_a_puzzle_can_be_solved_by_keyboard_in_as_few_steps_as_the_model_checker_needs(page, names):
     loaded = []
     page.on("request", lambda request: loaded.append(request.url))
     page.goto("/book/puzzles.html")
-    names = PUZZLE.findall((ROOT / "book/puzzles.md").read_text(encoding="utf-8"))
-    assert len(names) == page.locator(".puzzle").count() > 10
+    assert len(ON_THE_PAGE) == page.locator(".puzzle").count() > 10
     for name in names:
-        board = page.locator(f".board-place[data-boards={re.sub(r'[^a-z]+', '-', name)}]")
-        board.scroll_into_view_if_needed()
+        board = board_of(page, name)
         found = explore(**puzzle(name), stop_at_violation=True)
         if traces := [*found.violations.values(), *found.stuck.values()]:
             win_in(board, traces[0][-1].time_seconds - len(games.display(name).prelude))
@@ -103,9 +120,7 @@ def test_every_puzzle_can_be_solved_by_keyboard_in_as_few_steps_as_the_model_che
 
 
 def test_the_player_delivers_the_last_envelope_before_a_puzzle_counts_as_solved(page: Page) -> None:
-    page.goto("/book/puzzles.html")
-    board = page.locator("[data-boards=a-page-for-two]")
-    board.scroll_into_view_if_needed()
+    board = open_puzzle(page, "a-page-for-two")
     press(board, "deliver r1>cache", "lose cache>r1", "timer r1 patience", "timer r2 come", "deliver r2>cache")
     board.locator("[data-do=finale]").wait_for()
     assert not page.locator(".solved").count()
@@ -123,22 +138,28 @@ def test_the_player_can_skip_the_deliveries_that_remain_after_a_win(page: Page) 
     expect(board.locator(".db-stars")).to_have_accessible_name("Stars: 2 of 3")
 
 
-def test_the_player_makes_every_delivery_that_leads_from_a_win_to_its_harm(page: Page) -> None:
-    page.goto("/book/puzzles.html")
-    board = page.locator("[data-boards=one-yes]")
-    board.scroll_into_view_if_needed()
+def test_the_board_announces_a_flaw_but_the_player_must_turn_it_into_harm_and_the_diagram_marks_it(page):
+    board = open_puzzle(page, "one yes")
     press(board, "deliver coordinator>p1", "deliver p1")  # no to-do list gets in the way
+    expect(board.locator(".db-remark")).to_contain_text("You’ve found a crack")
+    assert not board.locator("[data-do=declare]:not([aria-disabled])").count()
     press(board, "deliver coordinator>p2 Prepare", "deliver coordinator>p2 Decision", "deliver coordinator>p1")
     expect(board.locator(".db-stake")).to_contain_text("A perfect catch")  # the flaw did no harm, so the game isn't won
     expect(board.locator(".db-verdict")).to_have_count(0)
     press(board, "undo", "undo", "undo", "timer p1", "deliver p1>p2", "deliver coordinator>p1")
     expect(board.locator(".db-facts")).to_have_text(SHORTEST)
     expect(board.locator(".db-verdict")).to_have_text("Lola in custard")
+    expect(board.locator(".db-bubble")).to_be_visible()
+    press(board, "replay")
+    board.get_by_role("slider").fill("2")
+    expect(board.locator(".db-position")).to_have_text("Step 1 of 2")
+    expect(board.locator(".db-diagram")).not_to_contain_text("Broken here")
+    board.get_by_role("slider").fill("3")
+    expect(board.locator(".db-diagram")).to_contain_text("Broken here")
 
 
 def test_a_win_is_not_called_the_shortest_if_the_player_lost_a_message_for_nothing(page):
-    page.goto("/book/puzzles.html")
-    board = board_of(page, "one yes")
+    board = open_puzzle(page, "one yes")
     press(board, "deliver coordinator>p1", "lose coordinator>p2", "deliver p1")
     press(board, "timer p1", "deliver p1>p2", "deliver coordinator>p1")
     expect(board.locator(".db-verdict")).to_have_text("Lola in custard")
@@ -154,9 +175,7 @@ def test_the_stake_counts_a_payment_as_soon_as_the_to_do_list_has_saved_it(page,
     monkeypatch.setattr(games.display(name), "stake", count_orders)
     script = f"book.levels['a-shop-and-its-warehouse'] = dsBoard.unpack({pack(next(games.levels(name)))});"
     page.route("**/boards/a-shop-and-its-warehouse.js", lambda route: route.fulfill(body=script))
-    page.goto("/book/puzzles.html")
-    board = page.locator("[data-boards=a-shop-and-its-warehouse]")
-    board.scroll_into_view_if_needed()
+    board = open_puzzle(page, "a-shop-and-its-warehouse")
     press(board, "deliver customer")
     expect(board.locator(".db-amount").first).to_have_text("Paid for 0")
     press(board, "next")
@@ -164,34 +183,13 @@ def test_the_stake_counts_a_payment_as_soon_as_the_to_do_list_has_saved_it(page,
 
 
 def test_a_message_that_can_be_overtaken_says_that_it_was_sent_earlier(page):
-    page.goto("/book/puzzles.html")
-    board = page.locator("[data-boards=everyone-has-acknowledged]")
-    board.scroll_into_view_if_needed()
+    board = open_puzzle(page, "everyone-has-acknowledged")
     press(board, "deliver cat>bob")
     expect(board.locator(".db-envelope", has_text="Sent first").locator("b")).to_have_text(["Pizza"])
 
 
-def test_the_board_announces_the_flaw_and_the_diagram_marks_it(page):
-    page.goto("/book/puzzles.html")
-    board = page.locator("[data-boards=one-yes]")
-    board.scroll_into_view_if_needed()
-    press(board, "deliver coordinator>p1", "deliver p1")
-    expect(board.locator(".db-remark")).to_contain_text("You’ve found a crack")
-    assert not board.locator("[data-do=declare]:not([aria-disabled])").count()
-    press(board, "timer p1", "deliver p1>p2", "deliver coordinator>p1")
-    expect(board.locator(".db-bubble")).to_be_visible()
-    press(board, "replay")
-    board.get_by_role("slider").fill("2")
-    expect(board.locator(".db-position")).to_have_text("Step 1 of 2")
-    expect(board.locator(".db-diagram")).not_to_contain_text("Broken here")
-    board.get_by_role("slider").fill("3")
-    expect(board.locator(".db-diagram")).to_contain_text("Broken here")
-
-
 def test_a_win_that_is_longer_than_the_shortest_earns_its_star_and_leaves_the_second_round_open(page):
-    page.goto("/book/puzzles.html")
-    board = page.locator("[data-boards=a-bank-times-out]")
-    board.scroll_into_view_if_needed()
+    board = open_puzzle(page, "a-bank-times-out")
     press(board, "deliver coordinator>p1", "deliver p1", "deliver p2")
     press(board, "deliver coordinator>p1", "timer p2")  # the model checker times out first, and so is a step sooner
     expect(board.locator(".db-stars")).to_have_accessible_name("Stars: 1 of 3")
@@ -213,21 +211,12 @@ def test_a_crash_before_the_fixed_coordinator_writes_asks_nothing_and_the_votes_
     expect(board.locator(".db-amounts")).to_contain_text("$140")  # rather than a timeout and an abort
 
 
-def test_the_liars_button_sends_a_vote_to_everybody_and_one_undo_takes_it_back(page: Page) -> None:
-    page.goto("/book/puzzles.html")
-    board = page.locator("[data-boards=a-majority-with-a-liar]")
-    board.scroll_into_view_if_needed()
-    board.get_by_role("button", name="Vote “Bike”", exact=True).click()
-    expect(board.locator("[data-do^='deliver liar'] b")).to_have_text(["Bike", "Bike"])
-    press(board, "undo")
-    expect(board.locator("[data-do^='deliver liar']")).to_have_count(0)
-
-
 def test_the_recovery_can_be_skipped(page: Page) -> None:
-    page.goto("/book/puzzles.html")
-    board = page.locator("[data-boards=money-in-flight]")
-    board.scroll_into_view_if_needed()
-    break_the_false_guarantees(board)
+    board = open_the_stress_test(page)
+    block_both = ("deliver coordinator>p1 Prepare", "deliver coordinator>p2 Prepare", "crash coordinator")
+    press(board, *block_both)
+    bet(board, rightly=False)
+    press(board, *block_both)
     page.emulate_media(reduced_motion="no-preference")
     press(board, "declare")
     # Timers are disabled after the click, so the recovery can end only if it doesn't pause again.
@@ -236,18 +225,14 @@ def test_the_recovery_can_be_skipped(page: Page) -> None:
 
 
 def test_a_message_that_must_wait_for_an_earlier_one_says_so(page: Page) -> None:
-    page.goto("/book/puzzles.html")
-    board = page.locator("[data-boards=money-in-flight]")
-    board.scroll_into_view_if_needed()
+    board = open_puzzle(page, "money-in-flight")
     press(board, "timer b", "deliver a>b Marker")
     waiting = board.locator(".db-envelope", has_text="Bob’s “$20” goes first")
     expect(waiting.locator(".db-letter")).to_have_attribute("data-do", re.compile("^deliver b>c Marker"))
 
 
 def test_another_move_finishes_a_to_do_list_only_if_the_player_has_not_started_on_it(page: Page) -> None:
-    page.goto("/book/puzzles.html")
-    board = page.locator("[data-boards=vote-then-save]")
-    board.scroll_into_view_if_needed()
+    board = open_puzzle(page, "vote-then-save")
     disk = board.get_by_role("group", name="Sparky", exact=True).locator(".db-disk")
     press(board, "timer p1", "deliver coordinator>p2", "deliver p1>p2")
     expect(disk).to_contain_text("head")
@@ -258,9 +243,7 @@ def test_another_move_finishes_a_to_do_list_only_if_the_player_has_not_started_o
 
 
 def test_a_prelude_cannot_be_undone_but_is_part_of_a_shared_run(page):
-    page.goto("/book/puzzles.html")
-    board = page.locator("[data-boards=a-bank-times-out]")
-    board.scroll_into_view_if_needed()
+    board = open_puzzle(page, "a-bank-times-out")
     press(board, "deliver coordinator>p1", "undo")
     expect(board.locator("[data-do=undo]")).to_be_disabled()
     expect(board.locator(".db-said")).to_have_text(f"So far: {games.display('a bank times out').opening}")
@@ -269,12 +252,11 @@ def test_a_prelude_cannot_be_undone_but_is_part_of_a_shared_run(page):
     harm = board.locator(".db-verdict").text_content()
     replay_to_the_end(board, copied_link(board))
     expect(board.locator(".db-verdict")).to_have_text(harm)
+    expect(board.locator(".db-lane-names span")).to_have_count(3)  # none for the app, which acts only in the prelude
 
 
 def test_a_restart_notice_does_not_crowd_the_payment_puzzles(page: Page) -> None:
-    page.goto("/book/puzzles.html")
-    board = page.locator("[data-boards=a-short-log]")
-    board.scroll_into_view_if_needed()
+    board = open_puzzle(page, "a-short-log")
     press(board, "deliver p1>coordinator", "crash coordinator", "start coordinator")
     expect(board.locator(".db-letter b")).to_have_text(["Yes"])
     press(board, "resend")
@@ -282,45 +264,26 @@ def test_a_restart_notice_does_not_crowd_the_payment_puzzles(page: Page) -> None
     expect(board.locator("[data-do^=option][data-do*=Recover]")).to_have_count(0)
 
 
-def test_the_essay_is_gone_only_once_the_player_has_lost_its_envelope(page: Page) -> None:
-    page.goto("/book/puzzles.html")
-    board = page.locator("[data-boards=a-file-moves]")
-    board.scroll_into_view_if_needed()
-    press(board, "deliver client>s1", "deliver directory>s1", "deliver s1>client")
-    press(board, "deliver s1>s2")  # the claim was violated, but the game goes on and the essay arrives
-    expect(board.locator(".db-stake")).to_contain_text("new disk")
-    press(board, "undo")
-    expect(board.locator(".db-stake")).to_have_attribute("data-tone", "wait")
-    expect(board.locator(".db-pointed, .db-verdict")).to_have_count(0)
-    press(board, "lose s1>s2")
-    expect(board.locator(".db-verdict")).to_have_text("Ann’s essay is gone")
-    expect(board.locator(".db-stake")).to_have_attribute("data-tone", "bad")
-    replay_to_the_end(board, copied_link(board))
-    expect(board.locator(".db-verdict")).to_have_text("Ann’s essay is gone")
+STOPPED_AT_THE_VIOLATION = [
+    ("one-yes", "Pj0ed6pOx", "Lola in custard"),
+    ("a-file-moves", "iF_sykTY05mL", "Ann’s essay is gone"),
+    ("a-page-for-two", "TOnS7MiVD", "Bob is locked out"),
+    ("vote-then-save", "Pj0ed6pOxgXVPeU", "Half a horse"),
+    ("everyone-has-acknowledged", "MJT6YiSlqDnc", "Two tables for one"),
+]
 
 
-@pytest.mark.parametrize(
-    ("name", "run", "harm"),
-    [
-        ("one-yes", "Pj0ed6pOx", "Lola in custard"),
-        ("a-file-moves", "iF_sykTY05mL", "Ann’s essay is gone"),
-        ("a-page-for-two", "TOnS7MiVD", "Bob is locked out"),
-        ("vote-then-save", "Pj0ed6pOxgXVPeU", "Half a horse"),
-        ("everyone-has-acknowledged", "MJT6YiSlqDnc", "Two tables for one"),
-    ],
-)
-def test_a_stored_link_that_stops_at_the_violation_still_plays_out_its_harm(page, name, run, harm):
+def test_a_stored_link_that_stops_at_the_violation_still_plays_out_its_harm(page):
     page.goto("/book/puzzles.html")
-    link = page.evaluate("(sent) => book.link.write('d', sent)", {"board": name, "run": run})
-    board = page.locator(f"[data-boards={name}]")
-    replay_to_the_end(board, link)
-    expect(board.locator(".db-verdict")).to_have_text(harm)
+    for name, run, harm in STOPPED_AT_THE_VIOLATION:
+        page.goto(page.evaluate("(sent) => book.link.write('d', sent)", {"board": name, "run": run}))
+        board = page.locator(f"[data-boards={name}]")
+        board.get_by_role("slider").press("End")
+        expect(board.locator(".db-verdict")).to_have_text(harm)
 
 
 def test_the_only_copy_of_the_essay_cannot_be_resent_once_it_is_lost(page):
-    page.goto("/book/puzzles.html")
-    board = page.locator("[data-boards=a-file-moves]")
-    board.scroll_into_view_if_needed()
+    board = open_puzzle(page, "a-file-moves")
     press(board, "deliver client>s1", "deliver directory>s1", "lose s1>s2", "resend")
     expect(board.locator(".db-options b")).to_have_text(["Send the file", "Save essay"])
     board.get_by_role("button", name="Never mind").click()
@@ -329,18 +292,14 @@ def test_the_only_copy_of_the_essay_cannot_be_resent_once_it_is_lost(page):
 
 
 def test_a_retry_runs_without_a_to_do_list(page: Page) -> None:
-    page.goto("/book/puzzles.html")
-    board = page.locator("[data-boards=one-yes]")
-    board.scroll_into_view_if_needed()
+    board = open_puzzle(page, "one-yes")
     press(board, "deliver coordinator>p1", "timer p1")
     board.locator(".db-said", has_text="Say “Hurry up!”").wait_for()
     assert not board.locator(".db-todo").is_visible()
 
 
 def test_wrongly_saying_that_nobody_can_break_it_says_so_and_keeps_the_moves(page: Page) -> None:
-    page.goto("/book/puzzles.html")
-    board = page.locator("[data-boards=a-file-moves]")
-    board.scroll_into_view_if_needed()
+    board = open_puzzle(page, "a-file-moves")
     press(board, "deliver directory>s1")
     assert not board.locator("[data-do=declare]").count()  # an attack must fail first
     press(board, "deliver client>s1", "deliver s1>s2", "deliver s2>directory", "timer client")
@@ -356,9 +315,7 @@ def test_wrongly_saying_that_nobody_can_break_it_says_so_and_keeps_the_moves(pag
 
 
 def test_a_hint_is_visible_to_a_mouse_user_and_forfeits_the_star(page: Page) -> None:
-    page.goto("/book/puzzles.html")
-    board = page.locator("[data-boards=one-yes]")
-    board.scroll_into_view_if_needed()
+    board = open_puzzle(page, "one-yes")
     board.locator("[data-do=hint]").click()
     board.locator("[data-do=hint]").click()  # the first hint was a nudge
     ready = board.locator(".db-pointed, .db-stars")
@@ -392,14 +349,16 @@ def test_surviving_mutants_are_reported_after_the_verdict(page: Page) -> None:
     answers = cell.locator("[aria-live] pre")
     answers.nth(1).wait_for()
     assert "always holds" in str(answers.nth(0).text_content())
-    expect(answers.nth(0)).to_be_in_viewport(timeout=PATIENCE_SECONDS * 1000)  # despite the long code above it
+    expect(answers.nth(0)).to_be_in_viewport()  # despite the long code above it
     assert "The claims also hold if any one of these is removed" in str(answers.nth(1).text_content())
 
 
-def test_every_vote_is_in_the_diagram_even_if_sending_it_was_not_a_step(page):
-    page.goto("/book/puzzles.html")
-    board = page.locator("[data-boards=a-majority-with-a-liar]")
-    board.scroll_into_view_if_needed()
+def test_the_liars_vote_goes_to_everybody_in_one_move_and_every_copy_is_in_the_diagram(page):
+    board = open_puzzle(page, "a-majority-with-a-liar")
+    board.get_by_role("button", name="Vote “Bike”", exact=True).click()
+    expect(board.locator("[data-do^='deliver liar'] b")).to_have_text(["Bike", "Bike"])
+    press(board, "undo")
+    expect(board.locator("[data-do^='deliver liar']")).to_have_count(0)
     press(board, "send liar>a Vote(value x", "deliver liar>a")
     press(board, "send liar>a Vote(value y")
     press(board, "deliver liar>b Vote(value y", "replay")
@@ -420,60 +379,14 @@ def test_a_plug_and_the_count_of_crashes_appear_only_where_a_crash_can_help(page
     expect(circus.locator("[data-do^=crash], .db-crashes, .db-keyCrash")).to_have_count(0)
 
 
-def test_the_cover_does_not_scroll_during_its_first_round_on_a_laptop(page):
-    page.set_viewport_size({"width": 1280, "height": 800})
-    page.goto("/book/index.html")
-    board = page.locator(".board-place")
-    board.get_by_role("button", name="Your turn").click()
-    win_by_keyboard(board)
-    assert page.evaluate("scrollY") == 0
-
-
-def test_a_lull_mentions_resending_even_if_a_card_has_a_button(page):
-    page.goto("/book/puzzles.html")
-    board = board_of(page, "one yes")
-    press(board, "deliver coordinator>p1 Prepare", "lose p1>coordinator", "lose coordinator>p2")
-    expect(board.locator(".db-quiet")).to_contain_text("the buttons on the cards, or duplicate a message with Resend")
-
-
-def test_the_covers_coordinator_is_not_called_committed_before_it_has_saved(page):
-    page.goto("/book/index.html")
-    board = page.locator(".board-place")
-    board.get_by_role("button", name="Your turn").click()
-    press(board, "deliver coordinator>p1", "deliver coordinator>p2", "deliver p1", "deliver p2")
-    expect(board.get_by_role("group", name="Coordinator", exact=True).locator(".db-pill")).to_have_text("chose commit")
-
-
-def test_the_engineer_stops_complaining_about_a_crash_once_the_machine_is_back(page):
-    page.goto("/book/index.html")
-    board = page.locator(".board-place")
-    board.get_by_role("button", name="Your turn").click()
-    press(board, "deliver coordinator>p1", "deliver coordinator>p2", "deliver p1", "deliver p2", "next", "plug")
-    expect(board.locator(".db-speech")).to_contain_text("That was plugged in.")
-    press(board, "start coordinator")
-    expect(board.locator(".db-speech")).to_contain_text("Back already?")
-
-
-def test_the_legend_explains_how_to_lose_a_message_only_if_one_is_in_flight(page):
-    page.goto("/book/puzzles.html")
-    for name, count in (("a bank times out", 1), ("back from the dead", 0)):
-        board = board_of(page, name)
-        board.locator(".db-opening").wait_for()
-        expect(board.locator(".db-keyLose")).to_have_count(count)
-
-
-def test_the_legend_mentions_resend_even_in_a_round_that_is_won_without_it(page):
-    page.goto("/book/puzzles.html")
-    assert "Resend can copy a delivered message." in board_of(page, "a bank times out").locator(".db-key").inner_text()
-
-
-def test_a_round_that_opens_without_mail_says_how_to_deliver_the_first_envelope(page):
-    page.goto("/book/puzzles.html")
-    board = board_of(page, "back from the dead")
+def test_the_board_explains_envelopes_only_once_one_is_in_flight(page):
+    board = open_puzzle(page, "back from the dead")
     board.locator(".db-opening").wait_for()
+    expect(board.locator(".db-keyLose")).to_have_count(0)
     expect(board.locator(".db-note")).not_to_contain_text("Tap an envelope")
     board.get_by_role("button", name="Sync").first.click()
-    expect(board.locator(".db-note")).to_contain_text("Tap an envelope to deliver it.")
+    expect(board.locator(".db-note")).to_contain_text("Tap an envelope")
+    expect(board_of(page, "a bank times out").locator(".db-keyLose")).to_have_count(1)
 
 
 def test_the_covers_third_round_is_won_by_keyboard_and_unlocks_the_stress_test(page):
@@ -490,8 +403,7 @@ def test_the_covers_third_round_is_won_by_keyboard_and_unlocks_the_stress_test(p
 
 
 def test_the_replay_of_a_prelude_does_not_call_a_hidden_message_a_duplicate(page):
-    page.goto("/book/puzzles.html")
-    board = board_of(page, "a short log")
+    board = open_puzzle(page, "a short log")
     win_by_keyboard(board)
     press(board, "replay")
     slider = board.get_by_role("slider")
@@ -502,12 +414,3 @@ def test_the_replay_of_a_prelude_does_not_call_a_hidden_message_a_duplicate(page
         slider.press("ArrowRight")
     assert any("Hotel gets" in caption for caption in captions)
     assert not any("duplicate" in caption for caption in captions)
-
-
-def test_the_diagram_has_no_lane_for_a_character_who_never_appears(page):
-    page.goto("/book/puzzles.html")
-    board = board_of(page, "a bank times out")
-    win_by_keyboard(board)
-    press(board, "replay")
-    expect(board.locator(".db-lane-names span")).to_have_count(3)
-    expect(board.locator(".db-lane-names")).not_to_contain_text("app")

@@ -6,7 +6,7 @@ import pytest
 from playwright.sync_api import expect
 
 from book.game.replays import REPLAYS
-from tests.book.reader import DESK, PAGES, SKIP_BETS, Reader
+from tests.book.reader import DESK, PAGES, SKIP_BETS, Reader, sweep
 
 pytestmark = pytest.mark.browser
 
@@ -25,8 +25,8 @@ SPILLS = """async place => {
 }"""
 
 
-def reader_of(browser, book, viewport=DESK):
-    reader = Reader(browser, book.as_uri(), "light", viewport)
+def reader_of(browser, book):
+    reader = Reader(browser, book.as_uri(), "light", DESK)
     reader.context.add_init_script(SKIP_BETS)
     return reader
 
@@ -49,18 +49,19 @@ def test_a_replay_loads_only_when_it_is_near_and_then_plays_without_python(brows
     reader.context.close()
 
 
-@pytest.mark.parametrize("width", [390, 1280])
-def test_with_reduced_motion_every_replay_waits_and_every_step_fits_its_place(browser, book, width):
-    reader = reader_of(browser, book, {"width": width, "height": 700})
+@sweep([name for name in REPLAYS if f"chapters/{name}" in PAGES], "consistency/consensus", "caching/coherence")
+def test_with_reduced_motion_a_replay_waits_and_every_step_fits_its_place(browser, book, names):
+    reader = reader_of(browser, book)
     page = reader.page
-    page.emulate_media(reduced_motion="reduce")
     spills = {}
-    for chapter in (chapter for chapter in REPLAYS if any(f"chapters/{chapter}" in name for name in PAGES)):
+    for chapter in names:
         page.goto(f"{book.as_uri()}/chapters/{chapter}.html")
         place = page.locator(".replay-place")
         place.scroll_into_view_if_needed()
         expect(place.locator(".db-toggle")).to_have_text("Play", timeout=60_000)
-        spills[chapter] = place.evaluate(SPILLS)
+        for width in (390, 1280):
+            page.set_viewport_size({"width": width, "height": 700})
+            spills[chapter, width] = place.evaluate(SPILLS)
     assert spills
-    assert {chapter: steps for chapter, steps in spills.items() if steps} == {}
+    assert {where: steps for where, steps in spills.items() if steps} == {}
     reader.context.close()

@@ -15,8 +15,8 @@ from tests.book.playing import board_of, press
 pytestmark = pytest.mark.browser
 
 
-def test_a_move_restyles_no_more_elements_than_its_puzzle_has(browser, page):
-    page.goto("/book/puzzles.html")
+def test_a_move_restyles_no_more_elements_than_its_puzzle_has(browser, reader):
+    page = reader.open("book/puzzles.html", whole=False)
     board = board_of(page, "a bank times out")
     press(board, "deliver coordinator>p1 Prepare")
     browser.start_tracing(page=page, categories=["devtools.timeline"])

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from tests.book.reader import DESK, Reader
+from tests.book.reader import DESK, Reader, sweep
 
 pytestmark = pytest.mark.browser
 
@@ -144,11 +144,12 @@ CHINESE_SECTIONS = {
 
 
 @pytest.mark.parametrize("reader", [("http", "light", DESK)], indirect=True, ids=["http"])
-def test_a_search_for_a_chinese_term_leads_to_the_section_that_teaches_it(reader):
+@sweep(CHINESE_SECTIONS, "指数退避", "读修复", "写偏斜")
+def test_a_search_for_a_chinese_term_leads_to_the_section_that_teaches_it(reader, names):
     found = {}
-    for term in CHINESE_SECTIONS:
+    for term in names:
         page = reader.open(f"zh/search.html?q={term}")
         first = page.locator("#search-results li:not(:has(> a[href*=glossary]))").first
         first.locator(".context").wait_for()  # the link gets its section together with the excerpt
         found[term] = first.locator("> a").get_attribute("href").partition("chapters/")[2]
-    assert found == CHINESE_SECTIONS
+    assert found == {term: CHINESE_SECTIONS[term] for term in names}

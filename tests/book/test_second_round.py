@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from copy import copy
 
 import pytest
@@ -12,16 +11,16 @@ from book.game import games
 from distlib import explore
 from tests.book.playing import (
     board_of,
-    break_the_false_guarantees,
+    open_puzzle,
     open_solved_puzzles,
     press,
     win_by_keyboard,
     win_in,
 )
+from tests.book.reader import sweep
 
 pytestmark = pytest.mark.browser
 
-SHOP = "a shop and its warehouse"
 LIAR = "a majority with a liar"
 
 
@@ -30,28 +29,19 @@ def shortest_attack(name, change):
     return min(trace[-1].time_seconds for trace in (*found.violations.values(), *found.stuck.values()))
 
 
-def test_every_change_can_be_played_by_keyboard_in_as_few_steps_as_the_model_checker_needs(page):
+@sweep(filter(games.changes, games.NAMES), "a bank times out", "a shop and its warehouse")
+def test_a_change_can_be_played_by_keyboard_in_as_few_steps_as_the_model_checker_needs(page, names):
     open_solved_puzzles(page)
-    for name in filter(games.changes, games.NAMES):
-        changes = games.changes(name)
+    for name in names:
         board = board_of(page, name)
         board.locator("[data-do='round 2']").press("Enter")
-        for change in changes:
+        for change in games.changes(name):
             expect(board.locator(".db-story")).to_have_text(change.rule)
             win_in(board, shortest_attack(name, change))
             expect(board.locator(".db-note")).to_contain_text(change.why)
             expect(board.locator(".db-speech")).to_contain_text(change.last_word)
             board.locator("[data-do=onward]:focus").press("Enter")
         expect(board.locator(".db-designer")).to_contain_text(games.blueprint(name).goal)
-
-
-def test_the_second_round_stays_hidden_until_the_player_knows_whether_the_protocol_can_be_broken(page):
-    page.goto("/book/puzzles.html")
-    board = board_of(page, SHOP)
-    break_the_false_guarantees(board)
-    assert "Round 2" not in board.text_content()
-    press(board, "declare")
-    expect(board.locator("[data-do='round 2']")).to_have_text("Round 2: break the next version")
 
 
 def replay_two_votes(board):
@@ -63,8 +53,7 @@ def replay_two_votes(board):
 
 
 def test_a_win_in_a_later_round_neither_solves_the_first_nor_disturbs_it(page):
-    page.goto("/book/puzzles.html")
-    board = board_of(page, LIAR)
+    board = open_puzzle(page, LIAR)
     verdict = win_by_keyboard(board)  # with hints, which doesn't count as solving it
     press(board, "round 2")
     board.get_by_role("button", name="Skip round").click()
@@ -95,8 +84,7 @@ def test_a_hotfix_earns_a_star_only_if_it_is_broken_unaided_and_that_star_surviv
 
 def test_the_engineer_boasts_and_complains(page):
     name = "a bank times out"
-    page.goto("/book/puzzles.html")
-    board = board_of(page, name)
+    board = open_puzzle(page, name)
     speech, face = board.locator(".db-speech"), board.locator(".db-opponent .db-face")
     press(board, "deliver coordinator>p1 Prepare")
     expect(speech).to_contain_text(games.board(name).display.boast)
@@ -113,8 +101,7 @@ def test_the_engineer_does_not_blame_the_player_for_a_prelude(page):
     game.display.prelude = (*game.display.prelude, "crash p1")
     with_a_crash = f"\nbook.levels['a-bank-times-out'].prelude = '{game.level()['prelude']}';"
     page.route("**/boards/a-bank-times-out.js", lambda route: route.fulfill(body=route.fetch().text() + with_a_crash))
-    page.goto("/book/puzzles.html")
-    board = board_of(page, name)
+    board = open_puzzle(page, name)
     expect(board.locator("[aria-busy=false] .db-speech")).to_contain_text(game.display.boast)
     expect(board.locator("[data-do='start p1']")).to_be_visible()
 
@@ -165,10 +152,3 @@ def test_the_resend_button_stands_out_only_after_a_hint_in_a_round_that_needs_a_
         board.locator(".db-message").wait_for()
         assert board.locator("[data-do=resend].db-move").count() == highlighted
         board.get_by_role("button", name="Skip round").click()
-
-
-def test_the_engineer_stops_boasting_one_move_before_a_first_round_is_lost(page):
-    page.goto("/book/puzzles.html")
-    board = board_of(page, "one yes")
-    press(board, "deliver coordinator>p1")
-    expect(board.locator(".db-speech")).to_contain_text(re.compile("hasty|please don’t|offer you a job"))

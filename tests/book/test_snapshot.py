@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 
 import pytest
-from playwright.sync_api import Route
+from playwright.sync_api import Page, Route
 
 from tests.book.reader import Reader
 from tests.book.test_try_it import LIVE, try_it
@@ -31,14 +31,14 @@ helper = js.eval('''(module) => module.HEAP32[
 print(list(js.starts), "helper:", helper(pyodide_js._module) > 0)"""
 
 
-def run(reader: Reader, code: str) -> str:
-    cell = reader.open(CHAPTER).locator(".cell.tag_live").first
+def run(page: Page, code: str) -> str:
+    cell = page.locator(".cell.tag_live").first
     cell.locator("textarea").fill(code)
     return try_it(cell).splitlines()[0]
 
 
 @LIVE
-@pytest.mark.parametrize("device", DEVICES)
+@pytest.mark.parametrize("device", ["desktop", "iPad", pytest.param("iPhone", marks=pytest.mark.release)])
 def test_the_snapshot_loads_and_ios_avoids_the_helper_that_crashes_safari(reader: Reader, device: str) -> None:
     navigator, touch_points = DEVICES[device]
 
@@ -47,10 +47,12 @@ def test_the_snapshot_loads_and_ios_avoids_the_helper_that_crashes_safari(reader
 
     reader.page.route("**/worker.js?*", with_spy)
     reader.page.add_init_script(f"Object.defineProperty(navigator, 'maxTouchPoints', {{ value: {touch_points} }})")
-    assert run(reader, REPORT) == f"['snapshot'] helper: {device == 'desktop'}"
+    assert run(reader.open(CHAPTER), REPORT) == f"['snapshot'] helper: {device == 'desktop'}"
 
 
 @LIVE
-def test_random_numbers_differ_between_visits(reader: Reader) -> None:
-    first, second = (float(run(reader, "import random\nprint(random.random())")) for _ in range(2))
-    assert first != second
+def test_random_numbers_differ_each_time_python_starts(reader: Reader) -> None:
+    page, code = reader.open(CHAPTER), "import random\nprint(random.random())"
+    first = float(run(page, code))
+    page.evaluate("book.python.stop()")
+    assert float(run(page, code)) != first

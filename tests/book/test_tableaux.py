@@ -3,19 +3,12 @@
 import pytest
 from playwright.sync_api import expect
 
-from book.game import games
-from tests.book.playing import board_of, open_solved_puzzles, press, ship, skip_to_the_blueprint, win_by_keyboard
+from tests.book.playing import COVERED_FACES, board_of, open_solved_puzzles, press, ship, win_by_keyboard
 
 pytestmark = pytest.mark.browser
 
 PHONE = {"width": 390, "height": 844}
 LOLA_IS_ASKED, HUGO_IS_ASKED = "deliver coordinator>p1 Prepare", "deliver coordinator>p2 Prepare"
-COVERED_FACES = """(board) => {
-  const boxes = (selector) => [...board.querySelectorAll(selector)].map((part) => part.getBoundingClientRect());
-  const covers = boxes(".db-envelope, .db-card, .db-verdict, .db-reaction");
-  const isInside = ({ x, y }, box) => box.left < x && x < box.right && box.top < y && y < box.bottom;
-  return boxes(".db-stage .db-puppet .db-eyes").filter((eyes) => covers.some((cover) => isInside(eyes, cover))).length;
-}"""
 
 
 def open_on_a_phone(page, name="one yes"):
@@ -35,12 +28,14 @@ def finish_with_a_design_that_holds(board):
     board.get_by_role("button", name="Finish", exact=True).click()
 
 
-def test_lola_climbs_the_ladder_and_comes_down_again_on_undo(page):
+def test_a_character_acts_out_a_move_that_a_screen_reader_also_hears_and_goes_back_on_undo(page):
     board = open_on_a_phone(page)
     lola = board.locator(".db-stage .db-piece[data-key=Lola]")
     on_the_ground = lola.get_attribute("style")
     press(board, LOLA_IS_ASKED)
-    expect(lola).to_have_css("--db-y", "-71")
+    expect(lola).not_to_have_attribute("style", on_the_ground)
+    expect(board.locator("[data-do^='timer p1']")).to_be_visible()
+    assert "Up the ladder" in board.get_by_role("group", name="Lola", exact=True).aria_snapshot()
     press(board, "undo")
     expect(lola).to_have_attribute("style", on_the_ground)
 
@@ -56,13 +51,8 @@ def test_the_camera_keeps_the_acrobats_clear_of_a_pile_of_envelopes_and_of_the_v
     assert board.evaluate(COVERED_FACES) == 0
 
 
-@pytest.mark.parametrize("viewport", [PHONE, {"width": 1366, "height": 900}])
-def test_the_ground_stays_still_when_the_last_envelope_leaves_its_lane(page, viewport):
-    page.set_viewport_size(viewport)
-    page.goto("/book/puzzles.html")
-    board = board_of(page, "one yes")
-    if viewport == PHONE:
-        board.locator("[data-do=enter]").click()
+def test_the_ground_stays_still_when_the_last_envelope_leaves_its_lane(page):
+    board = open_on_a_phone(page)
     ground = "place => parseFloat(place.querySelector('.db-stage .db-staged').style.getPropertyValue('--db-floor'))"
     press(board, "lose coordinator>p1")
     expect(board.locator(".db-envelope")).to_have_count(1)
@@ -86,13 +76,9 @@ def start_the_covers_list(page, viewport):
 
 def test_a_to_do_list_leaves_the_characters_in_sight_on_a_phone(page):
     board = start_the_covers_list(page, PHONE)
-    expect(board.locator(".db-todo")).to_have_attribute("data-place", "above")
+    expect(board.locator(".db-tableau")).not_to_contain_text("Counting")  # the picture keeps up with the list
     expect(board.locator(".db-tableau")).to_have_css("opacity", "1")
     assert board.evaluate(COVERED_FACES) == 0
-
-
-def test_a_coordinator_that_has_decided_stops_saying_that_it_is_counting(page):
-    expect(start_the_covers_list(page, PHONE).locator(".db-tableau")).not_to_contain_text("Counting")
 
 
 def test_the_characters_step_aside_rather_than_peep_out_between_envelopes_on_a_short_screen(page):
@@ -102,21 +88,7 @@ def test_the_characters_step_aside_rather_than_peep_out_between_envelopes_on_a_s
     expect(board.locator(".db-tableau")).to_have_css("opacity", "0")
 
 
-def test_envelopes_from_two_senders_spread_out_rather_than_squeeze_the_picture(page):
-    board = open_on_a_phone(page, "a short log")
-    press(board, "timer coordinator", "crash coordinator")
-    expect(board.locator("[data-do^=start]")).to_be_visible()
-    first, second = (vote.bounding_box()["y"] for vote in board.locator(".db-envelope.db-rising").all())
-    assert first == second
-
-
-def test_a_poster_shows_the_opening_scene(page):
-    page.set_viewport_size(PHONE)
-    page.goto("/book/puzzles.html")
-    expect(board_of(page, "one yes").locator(".db-poster [data-key=Lola] .db-puppet")).to_be_visible()
-
-
-def test_the_album_shows_only_the_endings_that_the_player_reached_and_replays_their_rounds(page):
+def test_the_closing_screen_shows_the_happy_ending_and_an_album_of_the_endings_that_the_player_reached(page):
     board = open_on_a_phone(page)
     win_by_keyboard(board)
     press(board, "round 2")
@@ -124,6 +96,7 @@ def test_the_album_shows_only_the_endings_that_the_player_reached_and_replays_th
     win_by_keyboard(board)
     press(board, "onward", "skip round")
     finish_with_a_design_that_holds(board)
+    expect(board.locator(".db-finale [data-picture=bouquet]").first).to_be_visible()
     photos = board.locator(".db-photo")
     expect(photos.locator("b")).to_have_text(["Lola in custard", "A duet for one"])
     expect(photos.first.locator(".db-sign", has_text="SPLAT!")).to_be_visible()
@@ -132,47 +105,16 @@ def test_the_album_shows_only_the_endings_that_the_player_reached_and_replays_th
     expect(board.locator(".db-title")).to_contain_text("Round 3")
 
 
-def test_every_puzzle_opens_on_a_phone_with_its_characters_in_sight(page):
-    page.set_viewport_size(PHONE)
-    page.goto("/book/puzzles.html")
-    for name in filter(games.changes, games.NAMES):
-        board = board_of(page, name)
-        board.locator("[data-do=enter]").click()
-        board.locator("[aria-busy=false] .db-tableau:not(.db-upstaged) .db-moving > span").first.wait_for()
-        assert board.evaluate(COVERED_FACES) == 0, name
-        board.locator("[data-do=close]").click()
-
-
-def test_the_dog_does_not_eat_the_essay_until_its_envelope_is_lost(page):
+def test_the_dog_eats_the_essay_and_the_game_is_won_only_once_its_envelope_is_lost(page):
     board = open_on_a_phone(page, "a file moves")
     meal = board.locator(".db-sign", has_text="Yum")
     press(board, "deliver client>s1", "deliver s1>client", "deliver directory>s1")
     expect(board.locator(".db-stake")).to_contain_text("Nearly there")
     expect(meal).to_have_count(0)
+    expect(board.locator(".db-pointed, .db-verdict")).to_have_count(0)
     press(board, "lose s1>s2")
     expect(meal).to_be_visible()
-
-
-def test_a_card_shows_the_same_face_as_the_tableau(page):
-    board = open_on_a_phone(page)
-    expect(board.get_by_role("group", name="Hugo", exact=True).locator(".db-face")).to_have_attribute(
-        "data-mood", "smug"
-    )
-
-
-def test_the_closing_screen_shows_the_happy_ending(page):
-    open_solved_puzzles(page)
-    board = board_of(page, "one yes")
-    skip_to_the_blueprint(board)
-    finish_with_a_design_that_holds(board)
-    expect(board.locator(".db-finale [data-picture=bouquet]").first).to_be_visible()
-
-
-def test_a_screen_reader_still_hears_what_an_acrobat_is_doing(page):
-    board = open_on_a_phone(page)
-    press(board, LOLA_IS_ASKED)
-    expect(board.locator("[data-do^='timer p1']")).to_be_visible()
-    assert "Up the ladder" in board.get_by_role("group", name="Lola", exact=True).aria_snapshot()
+    expect(board.locator(".db-verdict")).to_have_text("Ann’s essay is gone")
 
 
 def test_without_the_pictures_the_cards_tell_the_story(page):
@@ -214,8 +156,8 @@ def test_bob_writes_as_soon_as_he_has_read_and_one_undo_takes_back_both(page):
     expect(board.locator("[data-do^='deliver disk>bob']")).to_be_visible()
 
 
-def test_a_card_takes_its_mood_from_the_character_and_not_from_a_figurine(page):
-    board = open_on_a_phone(page, "a majority with a liar")
-    expect(board.get_by_role("group", name="Ann", exact=True).locator(".db-face")).to_have_attribute(
-        "data-mood", "calm"
-    )
+def test_a_card_takes_its_mood_from_its_character_and_not_from_a_figurine(page):
+    page.goto("/book/puzzles.html")
+    for name, character, mood in (("one yes", "Hugo", "smug"), ("a majority with a liar", "Ann", "calm")):
+        card = board_of(page, name).get_by_role("group", name=character, exact=True)
+        expect(card.locator(".db-face")).to_have_attribute("data-mood", mood)

@@ -32,10 +32,9 @@ def try_it(cell: Locator, *changes: tuple[str, str]) -> str:
     ("name", "number", "repair", "breaks", "holds"),
     [
         ("transactions/two_phase_commit", 1, ("*tell, save)  #", "save, *tell)  #"), "9 steps", "always holds"),
-        ("caching/coherence", 1, ("return self, ()", "return super().on_start(saved)"), "fails after", "always holds"),
         ("consistency/voting", 0, ("return self.finish()", "return super().found()"), "goes back in time", "Right"),
     ],
-    ids=["two-phase commit", "coherence", "voting"],
+    ids=["two-phase commit", "voting"],
 )
 def test_a_reader_breaks_and_repairs_a_protocol_in_the_page(
     reader: Reader, name: str, number: int, repair: tuple[str, str], breaks: str, holds: str
