@@ -1,0 +1,99 @@
+"""What the pages of a release stored in a browser or put in a link still opens.
+
+The record holds the local storage and the shared links of two visits to the pages of 0.6.0, one in each language.
+Never regenerate it from newer pages: give a new release a record of its own.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+
+import pytest
+from playwright.sync_api import expect
+
+from tests.book.playing import board_of, remember
+from tests.book.test_kept import CHAPTER, cell, code, press
+from tests.promise.records import PROMISES
+
+pytestmark = pytest.mark.browser
+
+RECORD = json.loads((PROMISES / "pages" / "stored_0.6.0.json").read_text(encoding="utf-8"))
+
+
+def come_back(page, address, language="en"):
+    """Open a page in a browser that holds what a recorded visit left in its storage."""
+    remember(page, RECORD["storage"][language])
+    page.goto(address)
+
+
+def test_an_edited_cell_comes_back_with_its_earlier_version(page):
+    come_back(page, CHAPTER)
+    assert code(page).startswith("class Hasty")
+    assert code(page).endswith("# my note")
+    press(cell(page), "Earlier version")
+    assert code(page) == "print('a first attempt')"
+
+
+def test_a_bet_stays_placed_and_a_skipped_bet_stays_skipped(page):
+    come_back(page, CHAPTER)
+    expect(page.locator(".bet-mine")).to_contain_text("270 of 300")
+    page.goto("chapters/consistency/voting.html")
+    expect(page.get_by_role("button", name="Hide the result")).to_be_visible()
+    page.goto("chapters/summary.html")
+    expect(page.locator("#your-bets li")).to_contain_text("You bet 270")
+
+
+def test_a_chinese_reader_returns_to_the_chinese_page_with_the_bet_and_the_edit(page):
+    come_back(page, CHAPTER, "zh")
+    expect(page.locator("html")).to_have_attribute("lang", re.compile("^zh"))
+    expect(page.locator(".bet-mine b")).to_have_text("100")
+    assert code(page).endswith("# 我的笔记")
+
+
+def test_solved_puzzles_keep_their_stars_and_medals(page):
+    come_back(page, "book/puzzles.html")
+    assert page.locator(".solved").evaluate_all("all => all.map(({id}) => id)") == [
+        "one-yes",
+        "a-shop-and-its-warehouse",
+    ]
+    expect(page.locator(".solved-count")).to_contain_text("★ 3 /")
+    expect(page.locator("#a-majority-with-a-liar > h2")).to_have_attribute("data-stars", "★☆☆")
+    board = board_of(page, "a shop and its warehouse")
+    board.locator("[data-do=hunt]").click()
+    expect(board.locator(".db-tried")).to_contain_text(["Same again!", "Mia who?"])
+
+
+def test_the_cover_remembers_that_its_first_round_was_won(page):
+    come_back(page, "book/index.html")
+    expect(page.locator(".board-levels button")).to_have_text(["Rounds 1–2", "Round 3"])
+
+
+@pytest.mark.parametrize(
+    ("link", "harm"), [("run on the cover", "$40 vanished"), ("run of a puzzle", "Lola in custard")]
+)
+def test_a_link_to_a_run_replays_it_to_its_harm(page, link, harm):
+    page.goto(RECORD["links"][link])
+    page.get_by_role("slider").press("End")
+    expect(page.locator(".db-verdict")).to_have_text(harm)
+
+
+def test_a_link_to_an_edited_cell_opens_above_that_cell(page):
+    page.goto(RECORD["links"]["edited cell"])
+    sent = page.locator(".sent")
+    assert sent.locator("textarea").input_value().endswith("# my note")
+    expect(page.locator(".sent + .tag_live")).to_contain_text("class Hasty")
+
+
+def test_a_link_to_a_cell_on_a_separate_page_still_runs(page):
+    page.goto(RECORD["links"]["cell on a separate page"])
+    sent = page.locator(".sent")
+    press(sent, "Try it")
+    expect(sent.locator("figure figcaption")).to_contain_text("all or nothing")
+
+
+def test_a_link_to_a_cells_run_replays_it_to_the_violation(page):
+    page.goto(RECORD["links"]["run of a cell"])
+    sent = page.locator(".sent")
+    press(sent, "See the run")
+    expect(sent.locator(".db-facts")).to_contain_text("Broken in 9 steps")
