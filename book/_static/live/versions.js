@@ -8,7 +8,8 @@ book.versions = (() => {
   const MOST = 20; // the maximum number of earlier versions per cell
   const KEPT = "live "; // followed by the page and a hash of the cell
   const BY_FAR = 0.3; // how much more similar another cell must be to beat the one at the recorded position
-  const NOT_SAVED = "Your edit wasn't saved, because this browser's storage is full or blocked. To keep it, use “Share or save” before you leave the page.";
+  const NOT_SAVED = `<p class="admonition-title">Your edit wasn't saved</p>
+    <p>This browser's storage is full or blocked. To keep your code, use “Share or save” before you leave the page.</p>`;
   const distinct = (codes) => [...new Set(codes)];
 
   /* Return the fraction of distinct words that two texts have in common. Words survive a rewording better than lines do. */
@@ -56,8 +57,7 @@ book.versions = (() => {
     warn(isAtRisk) {
       if (!isAtRisk) return this.warning?.remove();
       if (this.warning?.isConnected) return;
-      this.warning = Object.assign(document.createElement("div"), { className: "admonition warning", role: "alert" });
-      this.warning.appendChild(document.createElement("p")).textContent = NOT_SAVED;
+      this.warning = Object.assign(document.createElement("div"), { className: "admonition warning", role: "alert", innerHTML: NOT_SAVED });
       document.activeElement.closest(".cell")?.querySelector(".live")?.before(this.warning);
     }
 
