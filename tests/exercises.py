@@ -1,4 +1,4 @@
-"""Turn a chapter's exercises into test cases, so that expensive wrong answers can run with the slow tests."""
+"""Turn a chapter's exercises into test cases, so that expensive wrong answers can run with the release tests."""
 
 from __future__ import annotations
 
@@ -12,17 +12,17 @@ import pytest
 from distlib.exercise import exercises_of
 
 
-def exercise_cases(module: ModuleType, *, slow: Collection[type]) -> list[Any]:
-    """Return one case per exercise, plus a slow case for each exercise that has wrong answers listed in `slow`.
+def exercise_cases(module: ModuleType, *, infinite: Collection[type]) -> list[Any]:
+    """Return one case per exercise, plus a release case for each exercise with wrong answers listed in `infinite`.
 
-    A wrong answer is expensive when its state space is infinite, because the check explores it up to the state limit.
+    Those answers have an infinite state space, so the check explores them up to the state limit.
     """
     cases = []
     for exercise in exercises_of(module).values():
-        cheap = tuple((answer, hint) for answer, hint in exercise.wrong if answer not in slow)
-        expensive = tuple((answer, hint) for answer, hint in exercise.wrong if answer in slow)
+        cheap = tuple((answer, hint) for answer, hint in exercise.wrong if answer not in infinite)
+        expensive = tuple((answer, hint) for answer, hint in exercise.wrong if answer in infinite)
         cases.append(pytest.param(replace(exercise, wrong=cheap), id=exercise.identifier))
         if expensive:
             name = f"{exercise.identifier}-infinite"
-            cases.append(pytest.param(replace(exercise, wrong=expensive), id=name, marks=pytest.mark.slow))
+            cases.append(pytest.param(replace(exercise, wrong=expensive), id=name, marks=pytest.mark.release))
     return cases

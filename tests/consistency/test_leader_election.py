@@ -84,7 +84,7 @@ def test_votes_split_as_often_as_predicted():
 INFINITE = [le.exercises.CountingDisk, le.exercises.NotingDisk]
 
 
-@pytest.mark.parametrize("exercise", exercise_cases(le.exercises, slow=INFINITE))
+@pytest.mark.parametrize("exercise", exercise_cases(le.exercises, infinite=INFINITE))
 def test_exercises_accept_right_answers_and_give_hints_for_wrong_ones(exercise):
     assert all(exercise.hint(answer) is None for answer in exercise.right)
     assert all(hint in exercise.hint(answer) for answer, hint in exercise.wrong)

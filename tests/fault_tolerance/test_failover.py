@@ -107,7 +107,7 @@ INFINITE = [fo.exercises.DoublingDatabase]
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("exercise", exercise_cases(fo.exercises, slow=INFINITE))
+@pytest.mark.parametrize("exercise", exercise_cases(fo.exercises, infinite=INFINITE))
 def test_exercises_accept_right_answers_and_give_hints_for_wrong_ones(exercise):
     assert all(exercise.hint(answer) is None for answer in exercise.right)
     assert all(hint in exercise.hint(answer) for answer, hint in exercise.wrong)

@@ -269,7 +269,7 @@ def test_overwritten_lines_reappear_without_the_version_vector():
 INFINITE = [fc.exercises.MergingServer]
 
 
-@pytest.mark.parametrize("exercise", exercise_cases(fc.exercises, slow=INFINITE))
+@pytest.mark.parametrize("exercise", exercise_cases(fc.exercises, infinite=INFINITE))
 def test_exercises_accept_correct_answers_and_give_hints_for_wrong_ones(exercise):
     assert all(exercise.hint(answer) is None for answer in exercise.right)
     for answer, hint in exercise.wrong:

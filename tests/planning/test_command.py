@@ -389,6 +389,7 @@ def test_the_html_page_is_not_written_over_an_input_or_into_a_missing_folder(com
     ]
 
 
+@pytest.mark.slow
 def test_a_console_that_lacks_a_letter_gets_an_escape_sequence(tmp_path: Path) -> None:
     (tmp_path / "c.toml").write_text(VERSION_1.replace("Orders", "订单"), encoding="utf-8")
     arguments = [sys.executable, "-m", "distlib.planning", str(tmp_path / "c.toml")]

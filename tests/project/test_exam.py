@@ -64,6 +64,7 @@ def test_a_constant_invariant_scores_no_points():
     assert points(lambda world: False) == 0
 
 
+@pytest.mark.slow
 def test_a_weak_invariant_gets_partial_credit_and_a_counterexample():
     def never_forgets(world):
         """Every bank that has voted yes has saved something to disk."""

@@ -68,7 +68,7 @@ def test_exercises_accept_right_answers_and_give_hints_for_wrong_ones(exercise):
 RECOVERY = {"crashes": {"database": 2}, "repair": True, "always": {"atomic": lb.atomic_and_durable}}
 
 
-@pytest.mark.slow
+@pytest.mark.release
 def test_aries_recovers_two_interleaved_transactions():
     explore(lb.one_transfer() | {"database": lb.Aries()}, **RECOVERY).require_holds()
 

@@ -62,6 +62,7 @@ def test_one_check_of_every_step_with_several_servers_has_a_search():
     assert searches == [0, 0, 1, 1, 1, 1, 1, 1]
 
 
+@pytest.mark.slow
 def test_the_search_makes_the_same_calls_in_every_process():
     program = (
         "import itertools, pathlib, sys\n"
