@@ -5,7 +5,8 @@ Without a task, the script lists them all. The Makefile passes its targets to th
 depend on the one that failed.
 
 The virtual environment is created in .venv from the pinned requirements.txt, and updated when that file changes.
-Nothing outside this directory is modified.
+The installers keep their usual caches: pip's, and for `labs` and `wheels` conda's and uv's. Everything else that is
+installed or built stays in this directory.
 
 This script runs before any environment exists, so it uses only the standard library. It also keeps to the syntax and
 library of Python 3.6, so that an old system Python can find a newer one, or explain that there is none.
@@ -18,9 +19,13 @@ import shutil
 import signal
 import subprocess
 import sys
+import tempfile
+from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import suppress
+from contextlib import contextmanager, suppress
+from itertools import count
 from pathlib import Path
+from typing import IO
 
 ROOT = Path(__file__).resolve().parent
 IS_WINDOWS = os.name == "nt"
@@ -30,6 +35,9 @@ LINUX = ("x86_64-manylinux_2_28", "aarch64-manylinux_2_28")
 PLATFORMS = (*LINUX, "x86_64-pc-windows-msvc", "aarch64-apple-darwin", "x86_64-apple-darwin")
 MACOS = "14.0"
 """The oldest version of macOS for which the wheels are checked."""
+LONGEST_WINDOWS_FOLDER = 97
+"""In a folder with a longer path, some of the environment's files exceed Windows' limit of 260 characters."""
+DOWNLOADERS = 4
 QUICK = (
     "distlib tests/runtimes tests/transactions/test_two_phase_commit.py tests/test_exercise.py tests/test_structure.py"
 )
@@ -39,8 +47,8 @@ TASKS = {
     "read": "build the pages if needed, serve them to this machine only, and open a browser",
     "quick": "run a smoke test of the package, in under a minute",
     "test": "run the unit tests, the doctests, the page checks, and every notebook against its stored outputs",
-    "test-all": "run those tests and then the slow ones: mutation testing, the grader's corpus, and old releases' "
-    "notebooks",
+    "test-all": "run those tests and then the slow ones",
+    "release-test": "run the checks that only a release needs: the tests marked `release`, and `wheels`",
     "lab": "open the chapters in JupyterLab, on this machine only, in your own copy (workbook/); "
     "add BOOK=zh for Chinese",
     "labs": "run the labs, which start real systems on this machine, inject faults and take measurements (Linux only)",
@@ -52,8 +60,15 @@ TASKS = {
     "install": "create or update the environment, which the other commands also do when they need it",
     "clean": "remove the pages and the environment",
 }
-STEPS = ("bytecode", "pages", "live", "chinese", "install-labs")
+STEPS = ("bytecode", "downloads", "pages", "live", "chinese", "install-labs")
 """The intermediate steps, which can also be requested by name."""
+BUNDLERS = (
+    *(f"tools/{name}.py" for name in ("_npm", "bundle_editor", "bundle_pictures", "bundle_python")),
+    "tools/bundle_editor.json",
+    "tools/memory.cjs",
+)
+"""The files that pin and bundle what the pages take from npm."""
+DOWNLOADS = Path("build/downloads")
 INHERITED = "BOOK_TASK_VARIABLES"
 """The environment variable that passes the command line's variables to nested runs, such as the tests' build."""
 _KEEP_GOING = ("-k", "--keep-going")
@@ -69,13 +84,42 @@ def say(text: str) -> None:
 
 def run(*command: object, echo: bool = False, check: bool = True) -> int:
     """Run a command and return its exit status. With `check`, exit with that status if the command fails."""
-    words = [str(word) for word in command]
     if echo:
-        say(" ".join(map(shlex.quote, words)))
+        say(" ".join(shlex.quote(str(word)) for word in command))
+    status = wait_for(start(*command))
+    if check and status:
+        sys.exit(status)
+    return status
+
+
+@contextmanager
+def alongside(*command: object) -> "Iterator[None]":
+    """Run a command in the background while the block runs. Then print its output, and exit if it failed."""
+    with tempfile.TemporaryFile() as output, start(*command, output=output) as process:
+        try:
+            yield
+        except SystemExit:
+            if _interruptions:
+                process.terminate()
+            raise
+        status = wait_for(process)
+        output.seek(0)
+        for line in output.read().decode(errors="replace").splitlines():
+            say(line)
+    if status:
+        sys.exit(status)
+
+
+def start(*command: object, output: "IO[bytes] | None" = None) -> "subprocess.Popen[bytes]":
+    """Start a command, or exit with an explanation if that is impossible."""
     try:
-        process = subprocess.Popen(words)
+        return subprocess.Popen([str(word) for word in command], stdout=output, stderr=output)
     except OSError as error:
-        sys.exit(f"{words[0]} could not be started: {error.strerror}. Run the task `clean`, and then try again.")
+        sys.exit(f"{command[0]} could not be started: {error.strerror}. Run the task `clean`, and then try again.")
+
+
+def wait_for(process: "subprocess.Popen[bytes]") -> int:
+    """Wait for a command to end, passing on any request to terminate, and return its exit status."""
 
     def terminate(*_: object) -> None:
         _interruptions.append(signal.SIGTERM)
@@ -90,8 +134,6 @@ def run(*command: object, echo: bool = False, check: bool = True) -> int:
         except KeyboardInterrupt:
             _interruptions.append(signal.SIGINT)
     signal.signal(signal.SIGTERM, previous)
-    if check and process.returncode:
-        sys.exit(process.returncode)
     return process.returncode
 
 
@@ -141,12 +183,15 @@ class Tasks:
         self.always = always
         self.done: set[str] = set()
         self.failed: set[str] = set()
+        self.warnings: list[str] = []
+        """What the tasks had to do without, to be printed last, where no other output can bury it."""
         self.environment = path("ENVIRONMENT", ".venv")
         self.bin = path("BIN", self.environment / ("Scripts" if IS_WINDOWS else "bin"))
         self.python = str(self.bin / ("python.exe" if IS_WINDOWS else "python"))
         # Nothing is compiled from source, so a package without a wheel for this machine fails immediately.
         options = ["--disable-pip-version-check", "--no-input", "--progress-bar", "off", "--only-binary=:all:"]
         self.pip = words("PIP", [self.python, "-m", "pip", "install", *options])
+        self.pip_download = [] if "PIP" in variables else [self.python, "-m", "pip", "download", *options]
         self.pytest = words("PYTEST", [self.python, "-m", "pytest", "--numprocesses", "2", "--dist", "loadfile"])
         self.pythons = words("PYTHONS", PYTHONS.split())
         self.quick_tests = words("QUICK", QUICK.split())
@@ -192,6 +237,11 @@ class Tasks:
         made = target.stat().st_mtime_ns
         return [path for path in paths if not path.exists() or path.stat().st_mtime_ns > made]
 
+    def print_warnings(self) -> None:
+        """Print the warnings that haven't been printed yet."""
+        while self.warnings:
+            print(f"\nWARNING: {self.warnings.pop(0)}", file=sys.stderr, flush=True)
+
     def help(self) -> None:
         """List the tasks."""
         for name, summary in TASKS.items():
@@ -205,6 +255,7 @@ class Tasks:
     def read(self) -> None:
         """Serve the pages until interrupted."""
         self.need("chinese")
+        self.print_warnings()
         run(self.python, "book/serve.py", self.html)
 
     def quick(self) -> None:
@@ -221,7 +272,13 @@ class Tasks:
         """Run the ordinary tests and then the slow ones."""
         self.need("test")
         # A few files hold most of the slow tests, so a worker that runs out of tests takes some from the other.
-        run(*self.pytest, "--dist", "worksteal", "-m", "slow", "tests", echo=True)
+        run(*self.pytest, "--dist", "worksteal", "-m", "slow and not release", "tests", echo=True)
+
+    def release_test(self) -> None:
+        """Run the tests that only a release needs, whatever their other markers, and check the wheels."""
+        self.need("bytecode")
+        run(*self.pytest, "--dist", "worksteal", "-m", "release", "tests", echo=True)
+        self.need("wheels")
 
     def lab(self) -> None:
         """Open the reader's copy of the chapters in JupyterLab."""
@@ -233,8 +290,15 @@ class Tasks:
         if IS_WINDOWS:
             sys.exit("The labs need Linux. Run them in WSL (Windows Subsystem for Linux) or in the dev container.")
         self.need("install-labs")
-        run(self.python, "-m", "pytest", "-m", "labs", "tests/systems", echo=True)
-        run(self.python, "-m", "pytest", "--nbval-lax", *sorted(Path("chapters").glob("*/lab_*.ipynb")), echo=True)
+        notebooks = sorted(Path("chapters").glob("*/lab_*.ipynb"))
+        # A system that is missing or broken fails its own tests and its own lab, but mustn't stop the others.
+        status = 0
+        for selection in (["-m", "labs", "tests/systems"], ["--nbval-lax", *map(str, notebooks)]):
+            status = run(self.python, "-m", "pytest", *selection, echo=True, check=False) or status
+            if _interruptions:
+                break
+        if status:
+            sys.exit(status)
 
     def chapter(self) -> None:
         """Run the notebook that the variable NAME selects, and store its outputs."""
@@ -284,8 +348,8 @@ class Tasks:
 
     def browser_test(self) -> None:
         """Run the tests that need a browser."""
-        self.need("live")
-        run(*self.pytest, "tests/book", "-m", "browser", echo=True)
+        self.need("chinese")
+        run(*self.pytest, "tests/book", "-m", "browser and not release", echo=True)
 
     def clean(self) -> None:
         """Remove the pages and the environment."""
@@ -294,24 +358,28 @@ class Tasks:
         self.done.clear()
 
     def bytecode(self) -> None:
-        """Compile the package, which each test process would otherwise do where PYTHONDONTWRITEBYTECODE is set."""
+        """Compile the project, which each process would otherwise do where PYTHONDONTWRITEBYTECODE is set."""
         self.need("install")
-        run(self.python, "-m", "compileall", "-qq", "distlib", "tools", check=False)
+        run(self.python, "-m", "compileall", "-qq", "distlib", "tools", "book", check=False)
+
+    def page_sources(self) -> "list[Path]":
+        """Return the files and directories from which the English pages are built."""
+        # Directories count as sources, so that deleting a page also triggers a rebuild. So does the package, because
+        # the API reference is made from its docstrings, and the pages use its scripts and style sheets.
+        settings = [self.installed, Path("_config.yml"), Path("_toc.yml"), Path("tools/bundle_levels.py")]
+        return [*settings, *package_files(), *tree("book"), *tree("chapters")]
 
     def pages(self) -> None:
         """Build the English pages if any of their sources has changed."""
         self.need("install")
-        # Directories count as sources, so that deleting a page also triggers a rebuild. So does the package, because
-        # the API reference is made from its docstrings, and the pages use its scripts and style sheets.
-        sources = [*package_files(), *tree("book"), *tree("chapters")]
-        changed = self.changed(self.built, self.installed, "_config.yml", "_toc.yml", *sources)
+        changed = self.changed(self.built, *self.page_sources())
         if not changed:
             return
         # Sphinx tracks changes to pages, but not to style sheets, extensions, settings or packages, so any of those
         # forces a full rebuild. So does a failed build, because Sphinx repeats a warning only for the pages that it
         # reads again, and a second attempt would otherwise pass silently.
         doctrees = Path("build/_build/.doctrees")
-        if any(path.suffix not in (".md", ".ipynb") for path in changed):
+        if not all(map(is_tracked_by_sphinx, changed)):
             remove(doctrees)
         options = ["--path-output", "build", "-W", "--keep-going", "-n"]
         if run(self.bin / "jupyter-book", "build", ".", *options, check=False):
@@ -319,11 +387,28 @@ class Tasks:
             sys.exit(1)
         self.built.touch()
 
+    def downloads(self) -> None:
+        """Download the npm packages. The pages are readable without them, so a failure is only a warning."""
+        self.need("install")
+        complete = DOWNLOADS / ".complete"
+        if not self.changed(complete, *BUNDLERS):
+            return
+        status = run(self.python, "-m", "tools.bundle_python", "--download", check=False)
+        if not status:
+            complete.touch()
+        elif _interruptions:
+            sys.exit(status)
+        else:
+            self.warnings.append(
+                "THE BOOK IS INCOMPLETE, because npm's packages could not be downloaded. Without them, the pages can't "
+                "run code, the games have no pictures, and long cells have no editor. Check your connection and npm's "
+                f"registry setting, and run  {invocation()} book  again."
+            )
+
     def live(self) -> None:
         """Bundle the Python runtime and the package that run editable cells in the browser."""
-        self.need("pages")
-        tools = ("tools/bundle_python.py", "tools/bundle_pictures.py", "tools/memory.cjs")
-        if not self.changed(self.bundle, self.built, *tools, *package_files()):
+        self.need("downloads", "pages")
+        if not self.changed(self.bundle, self.built, *BUNDLERS, *DOWNLOADS.glob("*.tgz"), *package_files()):
             return
         if run(self.python, "-m", "tools.bundle_python", self.bundle.parent, check=False):
             remove(self.bundle)  # Otherwise an incomplete bundle would count as up to date.
@@ -331,11 +416,18 @@ class Tasks:
 
     def chinese(self) -> None:
         """Build the Chinese pages from translated sources, and place them beside the English ones."""
+        self.need("install")
+        own_sources = [path for path in tree("tools") if path.suffix == ".py"]
+        own_sources += [path for path in tree("translations") if path.is_file()]
+        stage = [self.python, "-m", "tools.translation.build", self.html, "--stage"]
+        if self.changed(self.translated, *own_sources, *self.page_sources()):
+            self.need("bytecode")
+            with alongside(*stage, "pages"):
+                self.need("live")
+                say("Finishing the Chinese pages")
         self.need("live")
-        tools = [path for path in tree("tools") if path.suffix == ".py"]
-        translations = [path for path in tree("translations") if path.is_file()]
-        if self.changed(self.translated, self.bundle, *tools, *translations):
-            run(self.python, "-m", "tools.translation.build", self.html)
+        if self.changed(self.translated, self.bundle, *own_sources):
+            run(*stage, "publish")
             self.translated.touch()
 
     def install_labs(self) -> None:
@@ -344,17 +436,23 @@ class Tasks:
         if not self.changed(self.labs_installed, "requirements-labs.txt", "programs.txt", self.installed):
             return
         run(*self.pip, "--quiet", "--requirement", "requirements-labs.txt")
+        missing = []
         conda = next(filter(None, map(shutil.which, ("micromamba", "mamba", "conda"))), None)
         if conda:
-            source = ["--override-channels", "--channel", "conda-forge", "--file", "programs.txt"]
-            run(conda, "create", "--quiet", "--yes", "--prefix", ROOT / self.environment / "programs", *source)
+            missing = install_programs(conda, ROOT / self.environment / "programs")
         else:
             say(
                 "The labs will use the programs installed on this machine. To install the versions pinned in "
                 f"programs.txt into\n{self.environment} instead, put micromamba, mamba or conda on your PATH and run "
                 f"{invocation()} labs again."
             )
-        self.labs_installed.touch()
+        self.warnings += [
+            f"{pin} could not be installed. conda-forge may have no build of it for this machine. Its lab will fail "
+            "unless you install the program yourself, but the other labs aren't affected."
+            for pin in missing
+        ]
+        if not missing:
+            self.labs_installed.touch()
 
     def install(self) -> None:
         """Create the environment, or update it if the pins have changed."""
@@ -364,7 +462,8 @@ class Tasks:
             remove(self.environment)
         elif not self.changed(self.installed, "requirements.txt"):
             return
-        if not Path(self.python).exists():
+        is_new = not Path(self.python).exists()
+        if is_new:
             python = find_python(self.pythons)
             version = subprocess.check_output([*python, "--version"]).decode().strip()
             say(f"Making the environment in {self.environment} with {version}")
@@ -372,15 +471,44 @@ class Tasks:
         log = self.environment / "install.log"
         remove(self.installed)
         remove(log)
+        if is_new and self.pip_download:
+            self.install_pins(log)
         for arguments in (["--requirement", "requirements.txt"], ["--no-deps", "--no-build-isolation", "-e", "."]):
-            if not install_with_progress([*self.pip, *arguments], log):
-                say(log.read_text(encoding="utf-8", errors="replace"))
-                sys.exit(
-                    f"If a package was not found: there are wheels for Python {self.pythons[-1]} to {self.pythons[0]}, "
-                    f"on Linux with glibc 2.28 or newer and on macOS {MACOS} or newer (both x86-64 and Arm), and on "
-                    "Windows (x86-64)."
-                )
+            if not run_pip([[*self.pip, "--no-compile", *arguments]], log):
+                printed = log.read_text(encoding="utf-8", errors="replace")
+                say(printed)
+                sys.exit(self.advice_on_installing(printed))
+        # pip would compile on one core, and include the packages' own tests.
+        options = ["-qq", "-j", "0", "-x", r"[/\\]tests[/\\]"]
+        if run(self.python, "-m", "compileall", *options, self.environment / "lib", check=False) and _interruptions:
+            sys.exit(1)
         self.installed.write_bytes(os.fsencode(ROOT) + b"\n")
+
+    def install_pins(self, log: Path) -> None:
+        """Fill a new environment quickly, by downloading the wheels in several processes and resolving nothing.
+
+        The ordinary installation that follows adds whatever is still missing, and reports any error.
+        """
+        wheels, pins = self.environment / "wheels", pins_in("requirements.txt")
+        download = [*self.pip_download, "--no-deps", "--dest", str(wheels)]
+        if run_pip([[*download, *pins[first::DOWNLOADERS]] for first in range(DOWNLOADERS)], log):
+            say(f"  writing them to {self.environment}: about a minute")
+            run_pip([[*self.pip, "--quiet", "--no-compile", "--no-deps", *map(str, wheels.glob("*.whl"))]], log)
+        remove(wheels)
+
+    def advice_on_installing(self, printed: str) -> str:
+        """Return the likely reason why pip failed, given what it printed."""
+        if IS_WINDOWS and len(str(ROOT)) > LONGEST_WINDOWS_FOLDER and "No matching distribution" not in printed:
+            return (
+                f"This folder's path has {len(str(ROOT))} characters, so the paths of some packages' files exceed "
+                f"Windows' limit of 260. Move the folder to a path of at most {LONGEST_WINDOWS_FOLDER} characters, or "
+                "enable long paths in Windows, and run the command again."
+            )
+        return (
+            f"If a package was not found: there are wheels for Python {self.pythons[-1]} to {self.pythons[0]}, "
+            f"on Linux with glibc 2.28 or newer and on macOS {MACOS} or newer (both x86-64 and Arm), and on "
+            "Windows (x86-64)."
+        )
 
 
 def package_files() -> "list[Path]":
@@ -388,22 +516,53 @@ def package_files() -> "list[Path]":
     return [path for path in tree("distlib") if path.suffix in (".py", ".js", ".css")]
 
 
-def install_with_progress(command: "list[str]", log: Path) -> bool:
-    """Run pip, append its output to a log, and print only its progress. Return whether it succeeded."""
-    lines = Path("requirements.txt").read_text(encoding="utf-8").splitlines()
-    total = len({line.partition("==")[0] for line in lines if "==" in line})
-    count = 0
-    with log.open("ab") as file, subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT) as pip:
-        for line in pip.stdout or ():
-            file.write(line)
-            if line.startswith((b"Collecting ", b"Processing ", b"Requirement ")):
-                count += 1
-                if count % 20 == 0:
-                    say(f"  {count} of {total} packages found")
-            elif line.startswith(b"Installing ") and count >= 20:
-                say(f"  writing them to {log.parent}: a minute or two")
-                count = 0
-    return pip.returncode == 0
+def is_tracked_by_sphinx(path: Path) -> bool:
+    """Return whether a path is a page, or a directory of pages, which changes whenever an editor replaces a file."""
+    return path.suffix in (".md", ".ipynb") or path == Path("book") or (path.is_dir() and path.parts[0] == "chapters")
+
+
+def install_programs(conda: str, prefix: Path) -> "list[str]":
+    """Install as many of the programs in programs.txt as possible, and return the pins of the others."""
+
+    def installs(*pins: str) -> bool:
+        action = "install" if (prefix / "conda-meta").is_dir() else "create"
+        source = ["--override-channels", "--channel", "conda-forge"]
+        status = run(conda, action, "--quiet", "--yes", "--prefix", prefix, *source, *pins, check=False)
+        if status and _interruptions:
+            sys.exit(status)
+        return status == 0
+
+    pins = pins_in("programs.txt")
+    return [] if installs(*pins) else [pin for pin in pins if not installs(pin)]
+
+
+def pins_in(name: str) -> "list[str]":
+    """Return the lines of a file of pinned packages, without its comments."""
+    lines = Path(name).read_text(encoding="utf-8").splitlines()
+    return [line for line in lines if line.strip() and not line.startswith("#")]
+
+
+def run_pip(commands: "list[list[str]]", log: Path) -> bool:
+    """Run pip commands side by side, log their output, and print only their progress. Return whether all succeeded."""
+    total = len({pin.partition("==")[0] for pin in pins_in("requirements.txt")})
+    numbers = count(1)
+
+    def follow(command: "list[str]") -> "tuple[int, bytes]":
+        lines = []
+        with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT) as pip:
+            for line in pip.stdout or ():
+                lines.append(line)
+                if line.startswith((b"Collecting ", b"Processing ")):
+                    number = next(numbers)
+                    if number % 20 == 0 and number <= total:
+                        say(f"  {number} of {total} packages found")
+        return pip.returncode, b"".join(lines)
+
+    with ThreadPoolExecutor(len(commands)) as pool:
+        results = list(pool.map(follow, commands))
+    with log.open("ab") as file:
+        file.writelines(printed for _, printed in results)
+    return not any(status for status, _ in results)
 
 
 def invocation() -> str:
@@ -439,10 +598,13 @@ def main(arguments: "list[str]") -> None:
     if IS_WINDOWS:  # Jupyter Book prints characters that the default code page can't encode.
         os.environ.setdefault("PYTHONUTF8", "1")
     tasks = Tasks(variables, always="B" in flags)
-    if keep_going:
-        tasks.keep_going(*names)
-    else:
-        tasks.need(*names)
+    try:
+        if keep_going:
+            tasks.keep_going(*names)
+        else:
+            tasks.need(*names)
+    finally:
+        tasks.print_warnings()
 
 
 if __name__ == "__main__":

@@ -6,6 +6,7 @@ import shutil
 import signal
 import subprocess
 import sys
+from contextlib import contextmanager
 from pathlib import Path
 
 import pytest
@@ -15,6 +16,8 @@ from tests.repository import ROOT
 
 SOURCES = [
     "requirements.txt",
+    "requirements-labs.txt",
+    "programs.txt",
     "_config.yml",
     "_toc.yml",
     "book/index.md",
@@ -22,12 +25,12 @@ SOURCES = [
     "chapters/one.ipynb",
     "distlib/node.py",
     "distlib/browser/static/board/play.js",
-    "tools/bundle_python.py",
-    "tools/bundle_pictures.py",
-    "tools/memory.cjs",
+    "tools/bundle_levels.py",
+    *make.BUNDLERS,
     "translations/zh/site.po",
 ]
-EVERYTHING = ["jupyter-book", "tools.bundle_python", "tools.translation.build"]
+ALONGSIDE = ["compileall", "pages"]
+EVERYTHING = [*ALONGSIDE, "jupyter-book", "tools.bundle_python", "publish"]
 DOCTREES = Path("build/_build/.doctrees")
 BUNDLE = Path("build/_build/html/_static/live/distlib.zip")
 REAL_RUN = make.run
@@ -39,7 +42,7 @@ class Project:
 
     def __init__(self):
         self.commands = []
-        self.failing = None
+        self.failing = "nothing"
         for name in [*SOURCES, ".venv/.installed"]:
             Path(name).parent.mkdir(parents=True, exist_ok=True)
             Path(name).touch()
@@ -47,20 +50,30 @@ class Project:
 
     def run(self, *command, **options):
         name = command[2] if command[1] == "-m" else Path(command[0]).name
+        if "--stage" in command or "--download" in command:
+            name = command[-1]
         self.commands.append(name)
         if name == "jupyter-book":
             DOCTREES.mkdir(parents=True, exist_ok=True)
         elif name == "tools.bundle_python":
             BUNDLE.parent.mkdir(parents=True, exist_ok=True)
             BUNDLE.touch()
+        elif name == "--download":
+            make.DOWNLOADS.mkdir(parents=True, exist_ok=True)
         elif name == "venv":
-            Path(".venv").mkdir()
-        return int(name == self.failing)
+            Path(".venv").mkdir(exist_ok=True)
+        return int(name == self.failing or self.failing in command)
+
+    @contextmanager
+    def alongside(self, *command):
+        self.run(*command)
+        yield
 
     def make(self, *tasks):
         """Run tasks and return their commands. Afterwards all files have the same age, so that any edit is newer."""
         self.commands = []
-        make.Tasks({}).need(*tasks)
+        self.tasks = make.Tasks({})
+        self.tasks.need(*tasks)
         for path in Path().rglob("*"):
             os.utime(path, (1e9, 1e9))
         return self.commands
@@ -71,7 +84,9 @@ def project(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     project = Project()
     monkeypatch.setattr(make, "run", project.run)
-    assert project.make("book") == EVERYTHING
+    monkeypatch.setattr(make, "alongside", project.alongside)
+    monkeypatch.setattr(make, "_interruptions", [])
+    assert project.make("book") == [*ALONGSIDE, "--download", *EVERYTHING[len(ALONGSIDE) :]]
     return project
 
 
@@ -84,11 +99,15 @@ def test_an_up_to_date_book_is_not_rebuilt(project):
     [
         ("book/index.md", EVERYTHING, True),
         ("chapters/one.ipynb", EVERYTHING, True),
+        ("chapters", EVERYTHING, True),
+        ("book", EVERYTHING, True),
+        ("book/_static", EVERYTHING, False),
         ("book/_static/book.css", EVERYTHING, False),
+        ("tools/bundle_levels.py", EVERYTHING, False),
         ("distlib/node.py", EVERYTHING, False),
         ("distlib/browser/static/board/play.js", EVERYTHING, False),
-        ("tools/bundle_python.py", EVERYTHING[1:], True),
-        ("translations/zh/site.po", EVERYTHING[2:], True),
+        ("tools/bundle_python.py", [*ALONGSIDE, "--download", "tools.bundle_python", "publish"], True),
+        ("translations/zh/site.po", [*ALONGSIDE, "publish"], True),
     ],
 )
 def test_an_edit_reruns_the_steps_that_depend_on_it(project, source, commands, is_incremental):
@@ -112,16 +131,78 @@ def test_a_failed_step_leaves_nothing_that_looks_up_to_date(project, step, produ
     assert not product.exists()
 
 
+def test_a_failed_download_is_reported_and_retried_by_every_build_until_it_succeeds(project):
+    (make.DOWNLOADS / ".complete").unlink()
+    project.failing = "--download"
+    for _ in range(2):
+        assert project.make("book") == ["--download"]
+        assert "INCOMPLETE" in project.tasks.warnings[0]
+    project.failing = "nothing"
+    (make.DOWNLOADS / "arrived.tgz").touch()
+    assert project.make("book") == ["--download", "tools.bundle_python", "publish"]
+    assert project.tasks.warnings == []
+
+
+def test_a_background_command_runs_during_the_block_and_its_failure_counts(tmp_path, capsys):
+    started = tmp_path / "started"
+    program = "import os, sys, time\nwhile not os.path.exists(sys.argv[1]): time.sleep(0.01)\nsys.exit('it failed')"
+    with pytest.raises(SystemExit, match=r"^1$"), make.alongside(sys.executable, "-c", program, started):
+        started.touch()
+    assert capsys.readouterr().out == "it failed\n"
+
+
+@pytest.mark.skipif(os.name == "nt", reason="the labs need Linux")
+def test_a_program_that_conda_cannot_install_stops_neither_the_other_programs_nor_their_labs(project, monkeypatch):
+    monkeypatch.setattr(shutil, "which", lambda name: name)
+    Path("programs.txt").write_text("# The systems\netcd=3\nvalkey-server=9\n", encoding="utf-8")
+    project.failing = "etcd=3"
+    assert project.make("install-labs") == ["pip", *3 * ["micromamba"]]
+    assert [warning.split()[0] for warning in project.tasks.warnings] == ["etcd=3"]
+    project.failing = "tests/systems"
+    with pytest.raises(SystemExit, match=r"^1$"):
+        project.make("labs")
+    assert project.commands == ["pip", "micromamba", "pytest", "pytest"]
+
+
 def test_a_task_that_two_others_need_runs_once(project):
     assert project.make("test", "test-all") == ["compileall", "pytest", "pytest"]
 
 
 def test_the_environment_is_recreated_after_the_folder_has_moved(project, monkeypatch):
-    monkeypatch.setattr(make, "install_with_progress", lambda command, log: True)
+    monkeypatch.setattr(make, "run_pip", lambda commands, log: True)
     monkeypatch.setattr(make, "find_python", lambda versions: [sys.executable])
     Path(".venv/.installed").write_text("/elsewhere\n", encoding="utf-8")
-    assert project.make("install") == ["venv"]
+    assert project.make("install") == ["venv", "compileall"]
     assert Path(".venv/.installed").read_bytes() == os.fsencode(ROOT) + b"\n"
+
+
+def test_the_pins_are_shared_out_for_download_and_a_failure_there_leaves_them_to_plain_pip(project, monkeypatch):
+    runs = []
+    monkeypatch.setattr(make, "run_pip", lambda commands, log: runs.append(commands) or "download" not in commands[0])
+    monkeypatch.setattr(make, "find_python", lambda versions: [sys.executable])
+    pins = [f"package-{number}==1" for number in range(9)]
+    Path("requirements.txt").write_text("\n".join(["# The pins", "", *pins]), encoding="utf-8")
+    project.make("install")
+    downloads, (from_index,), _ = runs
+    assert sorted(word for command in downloads for word in command if "==" in word) == pins
+    assert from_index[-1] == "requirements.txt"
+
+
+@pytest.mark.parametrize(
+    ("is_windows", "length", "printed", "advice"),
+    [
+        (True, 98, "No such file or directory", "limit of 260"),
+        (True, 98, "No matching distribution found", "there are wheels"),
+        (True, 97, "No such file or directory", "there are wheels"),
+        (False, 98, "No such file or directory", "there are wheels"),
+    ],
+)
+def test_a_failed_installation_in_a_deep_folder_on_windows_is_blamed_on_the_path(
+    monkeypatch, is_windows, length, printed, advice
+):
+    monkeypatch.setattr(make, "IS_WINDOWS", is_windows)
+    monkeypatch.setattr(make, "ROOT", Path("x" * length))
+    assert advice in make.Tasks({}).advice_on_installing(printed)
 
 
 def test_an_unsupported_python_gets_an_explanation():
@@ -156,7 +237,7 @@ def test_keeping_going_neither_repeats_a_failed_step_nor_runs_the_tasks_that_nee
     project.commands, project.failing = [], "jupyter-book"
     with pytest.raises(SystemExit, match=r"failed: book, read\.$"):
         make.Tasks({}).keep_going("book", "read", "quick")
-    assert project.commands == ["jupyter-book", "compileall", "pytest"]
+    assert project.commands == [*ALONGSIDE, "jupyter-book", "pytest"]
 
 
 def run_in_copy(folder, *command):
@@ -185,7 +266,7 @@ def test_an_interruption_stops_the_runner_despite_keep_going(project, monkeypatc
     class Interrupted(subprocess.Popen):
         """A failing command, during which the runner receives the signal."""
 
-        def __init__(self, words):
+        def __init__(self, words, **options):
             super().__init__([sys.executable, "-c", "raise SystemExit(3)"])
 
         def wait(self):
@@ -193,7 +274,6 @@ def test_an_interruption_stops_the_runner_despite_keep_going(project, monkeypatc
             signal.raise_signal(number)
 
     monkeypatch.setattr(make, "run", REAL_RUN)
-    monkeypatch.setattr(make, "_interruptions", [])
     monkeypatch.setattr(subprocess, "Popen", Interrupted)
     previous = signal.signal(signal.SIGINT, signal.default_int_handler)  # A background job ignores Ctrl-C.
     try:

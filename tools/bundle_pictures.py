@@ -1,13 +1,14 @@
 """Write the colour pictures for the games' tableaux and comic strips, and the style sheet that shows them.
 
-The pictures are Microsoft's Fluent Emoji, which are downloaded with npm. Without npm, the games have no tableaux,
-and their cards show line icons instead.
+The pictures are Microsoft's Fluent Emoji, which are published on npm. If they couldn't be downloaded, the games have no
+tableaux, and their cards show line icons instead.
 """
 
 from __future__ import annotations
 
 import hashlib
 import json
+from collections.abc import Mapping
 from pathlib import Path
 
 from book.game import games
@@ -48,21 +49,20 @@ def _style_sheet() -> str:
     return "\n".join([f"/* {CREDIT} ({version}) */", ".db-board { --db-cartoon: block }", *rules])
 
 
-def fetch_pictures(sheet: Path) -> None:
+def fetch_pictures(sheet: Path, archives: Mapping[str, Path]) -> None:
     """Write the style sheet and the pictures beside it, unless they are up to date.
 
-    If the pictures can't be downloaded, keep the existing style sheet, or write an empty one if there is none.
+    If the pictures aren't among the archives, keep the existing style sheet, or write an empty one if there is none.
     """
     rules = _style_sheet()
     if sheet.is_file() and sheet.read_text(encoding="utf-8") == rules:
         return
-    with _npm.downloaded(PACKAGE) as archives:
-        if not archives:
-            print("npm could not download the puzzles' pictures, so the games will show line icons instead.")
-            sheet.touch()
-            return
-        (archive,) = archives.values()
-        emoji = json.loads(_npm.read(archive, "icons.json"))["icons"]
+    (package,) = map(_npm.name_of, PACKAGE)
+    if package not in archives:
+        print("The puzzles' pictures weren't downloaded, so the games will show line icons instead.")
+        sheet.touch()
+        return
+    emoji = json.loads(_npm.read(archives[package], "icons.json"))["icons"]
     drawings = {name: each["body"] for name, each in emoji.items()}
     drawings["tail"] = _tail(drawings["horse"])
     folder = sheet.with_name("pictures")

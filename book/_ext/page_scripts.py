@@ -4,16 +4,15 @@ Each script has one responsibility and exports its interface through `book`. The
 
 A Markdown page creates a live cell with the ``{live}`` directive, which contains the code, a line ``===`` and the
 output. With ``:class: puzzle`` the cell is shown as the board of the puzzle that its code names, and with
-``:class: cover`` as the cover's games. Their scenes are computed here, so that they can be played without Python.
+``:class: cover`` as the cover's games. Their scenes are computed in advance by `tools.bundle_levels`, so that they can
+be played without Python.
 """
 
 from __future__ import annotations
 
-import gc
 import json
 import re
-from collections.abc import Iterator
-from contextlib import contextmanager
+from collections.abc import Sequence
 from pathlib import Path
 from typing import Any, ClassVar
 
@@ -22,11 +21,12 @@ from docutils.parsers.rst import directives
 from sphinx.application import Sphinx
 from sphinx.util.docutils import SphinxDirective
 
-from book.game import assets, games
+from book.game import assets
 from book.game.cell_to_board import PUZZLE
 from book.game.puzzles import COVER
-from distlib.browser._board.scene import Json, pack, translated
-from distlib.browser.translation import _UNTRANSLATED, Words
+from distlib.browser._board.scene import pack, translated
+from distlib.browser.translation import _UNTRANSLATED, Say, Words
+from tools.bundle_levels import packed_levels, unpack
 
 LIVE_CLASS = "tag_live"
 SCRIPTS = (
@@ -86,39 +86,28 @@ def file_name(board: str) -> str:
     return re.sub(r"\W+", "-", board)
 
 
-def in_its_language(shown: Json, app: Sphinx, page: str) -> Json:
-    """Translate a board or a film if its page is translated, and label the text that has no translation."""
+def translator(app: Sphinx, page: str) -> Say | None:
+    """Return the function that translates a page's boards and labels untranslated text, or None if it is in English."""
     said = Path(app.srcdir, "said")  # exists only in a translated edition
     own = json.loads((said / f"{page}.json").read_text(encoding="utf-8"))["words"] if said.exists() else {}
     if not own:
-        return shown
+        return None
     words = Words(own | json.loads((said / "replays.json").read_text(encoding="utf-8")))
-    result: Json = translated(shown, lambda text: words.say(text) or f"{text} {_UNTRANSLATED}")
-    return result
+    return lambda text: words.say(text) or f"{text} {_UNTRANSLATED}"
 
 
-@contextmanager
-def _without_garbage_collection() -> Iterator[None]:
-    """Pause the cycle collector, which would scan a large board's scenes again and again while they pile up."""
-    gc.disable()
-    try:
-        yield
-    finally:
-        gc.enable()
-
-
-@_without_garbage_collection()
-def write_board(app: Sphinx, page: str, name: str) -> None:
-    """Write a game's levels as scripts, which unlike JSON can be loaded by a page that is opened as a file.
+def write_boards(app: Sphinx, page: str, names: Sequence[str]) -> None:
+    """Write the games' levels as scripts, which unlike JSON can be loaded by a page that is opened as a file.
 
     The first round's script has the game's name, and those of the second round add the number of their change.
     """
-    folder = Path(app.outdir, "_static", "boards")
+    folder, say = Path(app.outdir, "_static", "boards"), translator(app, page)
     folder.mkdir(parents=True, exist_ok=True)
-    for number, level in enumerate(games.levels(name)):
-        stem = f"{file_name(name)}-{number}" if number else file_name(name)
-        data = pack(in_its_language(level, app, page))
-        (folder / f"{stem}.js").write_text(f'book.levels["{stem}"] = dsBoard.unpack({data});\n', encoding="utf-8")
+    for name, levels in packed_levels(names).items():
+        for number, level in enumerate(levels):
+            stem = f"{file_name(name)}-{number}" if number else file_name(name)
+            data = pack(translated(unpack(level), say)) if say else level
+            (folder / f"{stem}.js").write_text(f'book.levels["{stem}"] = dsBoard.unpack({data});\n', encoding="utf-8")
 
 
 def add_board(app: Sphinx) -> None:
@@ -155,11 +144,9 @@ def add_scripts(
         app.add_css_file("live/game.css", priority=900)
         app.add_css_file("live/screen.css", priority=900)
         add_board(app)
-        if any("boards" in cell for cell in doctree.findall(nodes.container)):
+        if boards := [name for cell in doctree.findall(nodes.container) for name in cell.get("boards", ())]:
             app.add_css_file("live/pictures.css", priority=900)  # written by tools/bundle_pictures.py
-        for cell in doctree.findall(nodes.container):
-            for name in cell.get("boards", ()):
-                write_board(app, pagename, name)
+            write_boards(app, pagename, boards)
 
 
 def setup(app: Sphinx) -> dict[str, Any]:

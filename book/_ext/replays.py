@@ -12,12 +12,12 @@ from pathlib import Path
 from typing import Any
 
 from docutils import nodes
-from page_scripts import add_board, file_name, in_its_language
+from page_scripts import add_board, file_name, translator
 from sphinx.application import Sphinx
 from sphinx.util import logging
 
 from book.game.replays import REPLAYS
-from distlib.browser._board.scene import pack
+from distlib.browser._board.scene import pack, translated
 
 FOLDER = "chapters/"
 FIGURE = """<figure class="replay" id="replay">
@@ -37,7 +37,9 @@ def insert_replay(app: Sphinx, doctree: nodes.document, page: str) -> None:
         advice = "The replay belongs in the section #%s, which this page lacks. Update book/game/replays."
         logging.getLogger(__name__).warning(advice, anchor, location=page)
         return
-    film, name = in_its_language(script().film(), app, page), file_name(chapter)
+    film, name = script().film(), file_name(chapter)
+    if say := translator(app, page):
+        film = translated(film, say)
     figure = FIGURE.format(title=escape(film["title"]), story=escape(film["story"]), name=name)
     section.insert(1, nodes.raw("", figure, format="html"))
     doctree["has_replay"] = True

@@ -2,7 +2,8 @@
 
 We first write translated pages, notebooks and settings to `build/zh`. These are ordinary sources, so Jupyter Book can
 build them, JupyterLab can open them, and readers can download them. The built pages are published in the `zh`
-subdirectory of the English site.
+subdirectory of the English site. With ``--stage pages`` the command stops before publishing, so it doesn't need the
+English site yet, and with ``--stage publish`` it does only that last stage.
 
 Every page that has a catalogue is offered in Chinese, however much its English has changed. If a sentence has changed
 since it was translated, the old translation is shown as long as its links, numbers and names match, and otherwise the
@@ -12,6 +13,7 @@ page, and the table of contents says so.
 
 from __future__ import annotations
 
+import argparse
 import json
 import os
 import re
@@ -106,6 +108,7 @@ def write_sources() -> None:
         write(name, text)
     for name in ("distlib/figures/figure.css", "book/old_anchors.json"):
         write(name, text_of(name))
+    write("said/site.json", json.dumps(shared | site, ensure_ascii=False))
     write("said/replays.json", json.dumps(table_of(BOARD), ensure_ascii=False))
     write("book/_static/edition.css", (CATALOGUES / "edition.css").read_text(encoding="utf-8"))
     config, toc = (in_settings(yaml.safe_load(text_of(name)), site.get) for name in SETTINGS)
@@ -185,6 +188,11 @@ def said_in(name: str) -> Path:
     return SOURCES / "said" / Path(name).with_suffix(".json")
 
 
+def read_said(name: str) -> Any:
+    """Return the metadata or the table that `write_sources` stored for a page or a catalogue."""
+    return json.loads(said_in(name).read_text(encoding="utf-8"))
+
+
 def is_newer(path: Path, others: Iterable[Path]) -> bool:
     """Return whether a file was written after all the others."""
     return path.exists() and path.stat().st_mtime_ns > max(
@@ -208,27 +216,25 @@ def make_pages() -> None:
     made = PAGES / ".made"
     sources = [path for path in SOURCES.rglob("*.*") if not {"__pycache__", "said"} & set(path.parts)]
     sources += [SOURCES / "said" / "replays.json", *(ROOT / "distlib").rglob("*.py")]  # These make the boards.
-    sources += (ROOT / "book/game").rglob("*.py")
+    sources += [*(ROOT / "book/game").rglob("*.py"), ROOT / "tools/bundle_levels.py"]
     if is_newer(made, sources):
         return
     if not is_newer(made, (path for path in sources if path.suffix not in (".md", ".ipynb"))):
         shutil.rmtree(PAGES / "_build" / ".doctrees", ignore_errors=True)  # Sphinx tracks changes only in the pages.
+    made.unlink(missing_ok=True)  # After a failure or an interruption, Sphinx must repeat its warnings for every page.
     book = [str(Path(sys.executable).with_name("jupyter-book")), "build", str(SOURCES), "--path-output", str(PAGES)]
     if subprocess.run([*book, "-W", "--keep-going", "-n"], check=False).returncode:
         print("The Chinese pages failed to build: see the warnings above. The English pages aren't affected.")
-        shutil.rmtree(PAGES / "_build" / ".doctrees", ignore_errors=True)  # Otherwise the next build wouldn't warn.
         return
     made.touch()
 
 
 def publish(html: Path) -> None:
     """Copy the Chinese pages into the English site, and link the two editions to each other."""
-    target, site = html / "zh", Words(table_of("program") | table_of(SITE))
+    target, site = html / "zh", Words(read_said("site"))
     shutil.rmtree(target, ignore_errors=True)
     shutil.copytree(PAGES / "_build" / "html", target)
-    known = {
-        Path(name).with_suffix("").as_posix(): json.loads(said_in(name).read_text("utf-8")) for name in pages_of_book()
-    }
+    known = {Path(name).with_suffix("").as_posix(): read_said(name) for name in pages_of_book()}
     for page, said in known.items():
         path = target / f"{page}.html"
         if said["is_offered"]:
@@ -249,7 +255,7 @@ def publish(html: Path) -> None:
             copy.parent.mkdir(parents=True, exist_ok=True)
             os.link(path, copy)
     words = {page.removeprefix("chapters/"): said["words"] for page, said in known.items()}
-    bundle_python.main(target / "_static" / "live", SOURCES, words | {BOARD: table_of(BOARD)})
+    bundle_python.main(target / "_static" / "live", SOURCES, words | {BOARD: read_said(BOARD)})
 
 
 def with_bets(page: str, english: str, say: Say) -> str:
@@ -270,7 +276,18 @@ def with_bets(page: str, english: str, say: Say) -> str:
     return FOLD.sub(lambda found: in_html(found[0], say), FORM.sub(form, page))
 
 
+def main() -> None:
+    """Run the stage that the command line selects, or all of them."""
+    parser = argparse.ArgumentParser("python -m tools.translation.build", description="Build the Chinese pages.")
+    parser.add_argument("html", type=Path, help="the folder of the English site")
+    parser.add_argument("--stage", choices=("pages", "publish"), help="run only this stage")
+    arguments = parser.parse_args()
+    if arguments.stage in (None, "pages"):
+        write_sources()
+        make_pages()
+    if arguments.stage in (None, "publish"):
+        publish(arguments.html)
+
+
 if __name__ == "__main__":
-    write_sources()
-    make_pages()
-    publish(Path(sys.argv[1]))
+    main()

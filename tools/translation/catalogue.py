@@ -29,6 +29,7 @@ from codecs import BOM_UTF8
 from collections import Counter
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
+from functools import cache
 from itertools import pairwise
 from pathlib import Path
 
@@ -97,19 +98,24 @@ def read(path: Path, *, obsolete: bool = False) -> list[Entry]:
     """
     if not path.exists():  # polib would parse the path itself as the content of a catalogue.
         return []
+    return [
+        Entry(entry.msgid, entry.msgstr, kind=entry.comment.split("\n")[-1], was=entry.previous_msgid or "")
+        for entry in _parsed(path, path.read_bytes())
+        if entry.msgid and bool(entry.obsolete) == obsolete
+    ]
+
+
+@cache
+def _parsed(path: Path, content: bytes) -> polib.POFile:
+    """Parse a catalogue. Every page reads the shared one, so the result is cached, with `content` in the key."""
     _check_syntax(path)
     try:
         # Given the content instead of the path, polib would also split lines at characters such as U+2028.
-        catalogue = polib.pofile(str(path), encoding="utf-8")
+        return polib.pofile(str(path), encoding="utf-8")
     except OSError as error:
         raise CatalogueError(
             f'{error}. A comment starts with "# " and goes above msgid, and every msgid has one msgstr.'
         ) from None
-    return [
-        Entry(entry.msgid, entry.msgstr, kind=entry.comment.split("\n")[-1], was=entry.previous_msgid or "")
-        for entry in catalogue
-        if entry.msgid and bool(entry.obsolete) == obsolete
-    ]
 
 
 def _check_syntax(path: Path) -> None:
