@@ -100,7 +100,8 @@ def write_sources() -> None:
     site, shared = table_of(SITE), table_of("program")
     for folder in ("book/_ext", "book/_static"):
         for path in (path for path in (ROOT / folder).rglob("*") if path.is_file() and path.suffix != ".pyc"):
-            write(path.relative_to(ROOT).as_posix(), path.read_bytes())
+            if (name := path.relative_to(ROOT).as_posix()) not in SCRIPTS:
+                write(name, path.read_bytes())
     for name in SCRIPTS:
         text = (in_style if name.endswith(".css") else in_script)(text_of(name), site.get)
         for english, chinese in IN_BETS.items() if name.endswith("/bet.js") else ():
