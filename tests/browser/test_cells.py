@@ -52,6 +52,7 @@ def printed(page: str, number: int) -> str:
     return re.sub(r"To draw the counterexample:\s+spacetime\(.*\n?", "", "".join(lines))  # a page draws it anyway
 
 
+@pytest.mark.slow
 def test_a_page_prints_the_same_output_as_the_notebook(packed: Path) -> None:
     sources = [(LIVE_CELLS[page][number]["source"], page, number) for page, number in CELLS]
     for cell, answer in zip(CELLS, answers(packed, *sources), strict=True):
@@ -73,6 +74,7 @@ print(explore(tpc.banks(1), always={"atomic": tpc.all_or_nothing}))"""
     assert "ds-explored" in answer  # the page saw the exploration, so it can offer the game
 
 
+@pytest.mark.slow
 def test_a_page_accepts_the_right_answers(packed: Path) -> None:
     asked = []
     for page, number in CELLS:
@@ -183,6 +185,7 @@ def test_surviving_mutants_are_reported_after_the_verdict(packed: Path) -> None:
     assert 'Client.on_timer: Send("lock", Release(self.turn))' in then
 
 
+@pytest.mark.slow
 def test_an_incomplete_search_explains_why_the_state_space_is_large(packed: Path) -> None:
     code = "print(explore(tpc.banks(4, 3), **every_way))"
     (answer,) = answers(packed, (code, "transactions/two_phase_commit", 1))

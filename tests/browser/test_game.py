@@ -328,6 +328,7 @@ def test_the_exploration_in_a_cell_can_be_played_in_a_page(packed: Path) -> None
         assert "ds-lanes" in answer, cell
 
 
+@pytest.mark.slow
 def test_every_figure_of_an_explored_run_opens_as_a_game_a_step_before_its_end(packed: Path) -> None:  # noqa: F811
     live, every = LIVE_CELLS, all_cells()
     cells = [

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from functools import cache, partial
+from functools import partial
 
 import pytest
 
@@ -13,6 +13,7 @@ from distlib import explore
 from distlib.browser._board.scene import translated
 from distlib.browser.game import Ahead
 from distlib.puzzles import PUZZLES
+from tests.game.levels import designs, rounds
 
 NAMES = [name for name in games.NAMES if name != "tell, then write"]  # the cover has its own version of that puzzle
 LONGEST_LINE = 80
@@ -39,9 +40,8 @@ STORED_STARS = {
 every_game = pytest.mark.parametrize("name", STORED_STARS)
 
 
-@cache
 def levels(name):
-    return [change.level(games.arguments(name)) for change in games.changes(name)]
+    return rounds(name)[1:]
 
 
 def test_every_puzzle_has_two_changes_and_a_blueprint():
@@ -62,10 +62,10 @@ def test_a_change_keeps_the_number_under_which_browsers_have_stored_its_star(nam
     assert sorted(change.star for change in games.changes(name)) == stars
 
 
-@every_game
-def test_a_character_reacts_to_every_ending_of_a_second_round(name):
-    for level in levels(name):
-        assert headlines(level) <= games.remarks(name).keys()
+@pytest.mark.parametrize("name", NAMES)
+def test_a_character_reacts_to_every_ending_of_every_round(name):
+    for level in (*rounds(name), *(designs(name) if games.blueprint(name) else ())):
+        assert {reaction["title"] for reaction in level["reactions"]} == headlines(level) - {""}
 
 
 @pytest.mark.parametrize("name", NAMES)

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import re
-from functools import cache
 
 import pytest
 
@@ -12,20 +11,12 @@ from book.game.cartoons import props_in
 from distlib import explore
 from distlib.browser._board import assets
 from distlib.file_systems.sharding.protocol import cleaned_up
+from tests.game.levels import designs, last_round
 
 LONGEST = {"last word": 80, "why": 230, "so far": 110, "note": 110, "caption": 60}
 MOST_STEPS = 9
 BLUEPRINTS = [*filter(games.blueprint, games.NAMES)]
 every_blueprint = pytest.mark.parametrize("name", BLUEPRINTS)
-
-
-@cache
-def level_of(name):
-    return games.blueprint(name).level(games.arguments(name))
-
-
-def designs(name):
-    return level_of(name)["designs"]
 
 
 def shown(design):
@@ -50,7 +41,7 @@ def test_a_guess_usually_fails_but_some_design_holds(name):
 
 def test_always_choosing_the_option_in_the_same_position_solves_few_blueprints():
     def is_solved(name, position):
-        keys = tuple(decision["options"][position]["key"] for decision in level_of(name)["decisions"])
+        keys = tuple(decision["options"][position]["key"] for decision in last_round(name)["decisions"])
         return any(design["keys"] == keys and design["verdict"] == "holds" for design in designs(name))
 
     for position in (0, 1, -1):

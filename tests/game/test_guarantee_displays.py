@@ -2,29 +2,29 @@
 
 from __future__ import annotations
 
-from functools import cache
-
 import pytest
 
 from book.game import games
 from distlib import explore
 from distlib.browser._board.display import Guarantee
 from distlib.browser._board.scene import translated
+from tests.game.levels import rounds
 
-GAMES = {name: games.display(name) for name in games.NAMES}
+GAMES = {name: games.display(name) for name in games.NAMES if name != "tell, then write"}  # no page shows that one
 GUARANTEED = [name for name, display in GAMES.items() if display.guarantees]
 PHONE_LINE, PHONE_BUBBLE = 46, 80  # characters
 
 
-@cache
 def first_round(name):
-    return next(games.levels(name))
+    return rounds(name)[0]
 
 
 @pytest.mark.parametrize("name", GAMES)
-def test_a_game_has_guarantees_exactly_if_nobody_can_break_it(name):
+def test_a_game_has_guarantees_exactly_if_nobody_can_break_it_and_otherwise_the_shortest_win_of_explore(name):
     found = explore(**games.arguments(name), stop_at_violation=True)
-    assert (name in GUARANTEED) == (not found.violations and not found.stuck)
+    lengths = [trace[-1].time_seconds for trace in (*found.violations.values(), *found.stuck.values())]
+    assert (name in GUARANTEED) == (not lengths)
+    assert first_round(name)["search"]["distance"] == min(lengths, default=None)
 
 
 @pytest.mark.parametrize("name", GUARANTEED)

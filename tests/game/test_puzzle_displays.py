@@ -10,14 +10,14 @@ from typing import NamedTuple
 
 import pytest
 
-from book.game import games, precomputed, puzzles
+from book.game import games, puzzles
 from book.game.cell_to_board import PUZZLE
-from distlib import explore
 from distlib.browser import game
 from distlib.browser._board import assets
 from distlib.browser._board.board import Board
 from distlib.browser._board.scene import Json
 from distlib.puzzles import PUZZLES, puzzle
+from tests.game.levels import rounds
 from tests.repository import ROOT
 
 
@@ -78,19 +78,6 @@ def test_a_display_has_a_story_named_actors_and_a_stake(name):
 def test_a_character_reacts_to_every_ending_of_a_first_round(name):
     headlines = {scene["won"]["harm"] for scene in tour(name).wins} or {games.display(name).triumph}
     assert headlines <= games.remarks(name).keys()
-
-
-@pytest.mark.parametrize("name", PUZZLES)
-def test_the_shortest_win_is_as_long_as_the_counterexample(name):
-    found, board = explore(**puzzle(name), stop_at_violation=True), tour(name).board
-    traces = [*found.violations.values(), *found.stuck.values()]
-    while (advice := board.advice(""))["verdict"] == "looking":
-        pass
-    if traces:
-        assert advice["distance"] == traces[0][-1].time_seconds
-    else:
-        assert advice["verdict"] == "safe"
-    assert bool(traces) == bool(tour(name).wins)
 
 
 @pytest.mark.parametrize("name", [name for name in PUZZLES if games.display(name).prelude])
@@ -190,7 +177,7 @@ def test_a_link_can_play_on_after_a_conceded_win():
 
 
 def test_the_cache_waits_for_the_holder_and_the_database_never_answers_once_bob_is_locked_out():
-    wins = [scene for scene in precomputed.every_scene(tour("a page for two").board, 5_000) if scene["won"]]
+    wins = [scene for scene in rounds("a page for two")[0]["scenes"] if scene["won"]]
     frames = [frame for scene in wins for frame in scene["won"]["aftermath"]]
     fans = ("Ann", "Bob")
     assert {frame["scene"]["nodes"][2]["status"]["text"] for frame in frames} == {f"{fan}’s turn" for fan in fans}

@@ -1,41 +1,30 @@
 """Every scene of a puzzle is acted out, and a dead end comes with its reason."""
 
-import gc
-from functools import lru_cache
-
 import pytest
 
 from book.game import games
 from book.game.pieces import PICTURES, Person, Prop, Sign, picture
 from distlib.browser._board.scene import as_json, translated
+from tests.game import levels
 
 LONGEST_SIGN, LONGEST_REASON = 22, 80
 
 
-@lru_cache(maxsize=1)
-def levels(name):
-    gc.disable()  # building the scenes makes millions of objects, and no garbage
-    try:
-        *rounds, blueprint = games.levels(name)
-    finally:
-        gc.enable()
-    return rounds, blueprint["designs"]
-
-
 @pytest.fixture(scope="module", params=[*filter(games.changes, games.NAMES)])
 def name(request):
+    games.display(request.param)  # Importing a game declares its pictures.
+    games.blueprint(request.param)
     return request.param
 
 
 def scenes(name):
-    rounds, designs = levels(name)
+    rounds, designs = levels.rounds(name), levels.designs(name)
     played = [scene for level in rounds for scene in level["scenes"]]
     aftermaths = [frame for scene in played if scene["won"] for frame in scene["won"]["aftermath"]]
     attacks = [frame for design in designs for frame in design["attack"] if frame["isShown"]]
     return [*played, *(frame["scene"] for frame in aftermaths + attacks)]
 
 
-@pytest.mark.slow
 def test_every_scene_has_a_tableau_that_fits_the_stage_and_uses_only_bundled_pictures(name):
     assert all(scene.get("tableau") for scene in scenes(name))
     for piece in {id(piece): piece for scene in scenes(name) for piece in scene["tableau"]}.values():
@@ -44,9 +33,8 @@ def test_every_scene_has_a_tableau_that_fits_the_stage_and_uses_only_bundled_pic
         assert len(piece.get("text", "")) <= LONGEST_SIGN
 
 
-@pytest.mark.slow
 def test_no_ending_looks_like_the_opening_and_no_failed_design_looks_like_the_one_that_holds(name):
-    rounds, designs = levels(name)
+    rounds, designs = levels.rounds(name), levels.designs(name)
     for level in rounds:
         wins = [scene for scene in level["scenes"] if scene["won"]]
         endings = [win["won"]["aftermath"][-1]["scene"] if win["won"]["aftermath"] else win for win in wins]
@@ -58,9 +46,8 @@ def test_no_ending_looks_like_the_opening_and_no_failed_design_looks_like_the_on
     assert not any(ending in held for ending in failed)
 
 
-@pytest.mark.slow
 def test_every_move_that_throws_away_the_win_is_met_with_a_short_reason(name):
-    for level in levels(name)[0]:
+    for level in levels.rounds(name):
         every = level["scenes"]
         assert all(len(each["text"]) <= LONGEST_REASON for scene in every for each in scene.get("deadEnds", ()))
         blunders = [every[number] for scene in every if scene["distance"] for number in scene["next"]]

@@ -1,6 +1,7 @@
 """Each fix for the hungry tellers stops the first attack, and the design that always waits doesn't win."""
 
 from book.game import games
+from tests.game import levels
 from tests.game.moves import last_frame, note_and_win
 
 NAME = "a bank times out"
@@ -43,6 +44,6 @@ def test_asking_for_lunch_stops_a_delayed_yes_but_not_a_duplicate():
 
 
 def test_a_teller_must_wait_after_a_yes_but_not_before_it():
-    designs = games.blueprint(NAME).level(games.arguments(NAME))["designs"]
+    designs = levels.designs(NAME)
     safe = {design["keys"]: design["verdict"] for design in designs if design["verdict"] != "broken"}
     assert safe == {("leave", "ask", "abort"): "holds", ("ask", "ask", "abort"): "idle"}

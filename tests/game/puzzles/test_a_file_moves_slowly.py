@@ -7,6 +7,7 @@ from itertools import combinations
 import pytest
 
 from book.game import games
+from tests.game import levels
 from tests.game.moves import guarantees_broken, note_and_win
 
 NAME = "a file moves slowly"
@@ -53,7 +54,7 @@ def test_the_word_count_misses_two_edits_that_cancel_out():
 
 
 def test_only_holding_early_edits_and_checksumming_the_disk_gets_the_right_words_to_the_tutor():
-    designs = {design["keys"]: design for design in games.blueprint(NAME).level(games.arguments(NAME))["designs"]}
+    designs = {design["keys"]: design for design in levels.designs(NAME)}
     assert [keys for keys, design in designs.items() if design["verdict"] == "holds"] == [("hold", "disk")]
     assert designs["apply", "disk"]["harm"] == "The insult comes back"
     assert designs["return", "disk"]["harm"] == "Round and round it goes"

@@ -8,6 +8,7 @@ from book.game.puzzles.a_lock_with_fencing_tokens.state import office
 from distlib import explore
 from distlib.browser._board.board import Board
 from distlib.puzzles import puzzle
+from tests.game import levels
 from tests.game.moves import note_and_win
 
 NAME = "a lock with fencing tokens"
@@ -58,7 +59,7 @@ def test_a_duplicate_read_lets_anns_stale_write_erase_dolly():
 
 
 def test_dolly_is_the_second_rounds_only_victim():
-    scenes = games.changes(NAME)[0].level(puzzle(NAME))["scenes"]
+    scenes = levels.rounds(NAME)[1]["scenes"]
     assert {scene["stake"]["note"] for scene in scenes if scene["won"]} == {"Dolly was listed, then erased."}
 
 
@@ -106,12 +107,12 @@ def test_bobs_write_replaces_rex_with_dolly_on_the_list():
 
 
 def test_a_ghost_rides_the_wheel_once_rex_is_counted_twice():
-    scenes = games.changes(NAME)[1].level(puzzle(NAME))["scenes"]
+    scenes = levels.rounds(NAME)[2]["scenes"]
     assert all(any(piece["key"] == "Ghost" for piece in s["tableau"]) == bool(s["won"]) for s in scenes)
 
 
 def test_a_ghost_is_the_only_way_to_win_once_nothing_can_be_erased():
-    scenes = games.changes(NAME)[1].level(puzzle(NAME))["scenes"]
+    scenes = levels.rounds(NAME)[2]["scenes"]
     assert {scene["won"]["harm"] for scene in scenes if scene["won"]} == {"A ghost on the Ferris wheel"}
 
 

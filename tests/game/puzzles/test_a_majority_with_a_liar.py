@@ -5,6 +5,7 @@ import pytest
 from book.game import games
 from book.game.script import Move, scripted_frames
 from distlib import explore
+from tests.game import levels
 
 NAME = "a majority with a liar"
 
@@ -54,7 +55,7 @@ def test_only_a_signed_date_stops_a_replay(check):
 
 
 def test_the_winning_replay_shows_that_both_quorums_need_the_same_honest_voter():
-    designs = games.blueprint(NAME).level(games.arguments(NAME))["designs"]
+    designs = levels.designs(NAME)
     (design,) = (design for design in designs if design["verdict"] == "holds")
     figurines = {piece["key"] for piece in design["attack"][-1]["scene"]["tableau"] if piece["kind"] == "person"}
     assert {"Ann’s bike Mal", "Ann’s bike Cat", "Bob’s pizza Mal", "Bob’s bike Cat"} <= figurines

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from book.game import games
 from book.game.puzzles.a_page_for_two_for_a_while.hold import ON_HOLD
+from tests.game import levels
 from tests.game.moves import guarantees_broken, last_frame
 
 LEASE = "a page for two, for a while"
@@ -38,5 +39,5 @@ def test_an_expired_call_that_arrives_last_gets_the_hold_message_cached():
 
 
 def test_both_the_reporter_and_the_scoreboard_must_go_by_the_leases_number():
-    designs = games.blueprint(LEASE).level(games.arguments(LEASE))["designs"]
+    designs = levels.designs(LEASE)
     assert [design["keys"] for design in designs if design["verdict"] == "holds"] == [("older", "number")]

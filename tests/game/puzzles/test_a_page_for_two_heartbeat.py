@@ -6,6 +6,7 @@ import pytest
 
 from book.game import games
 from book.game.puzzles.a_page_for_two.changes import CHECKS
+from tests.game import levels
 from tests.game.moves import note_and_win
 
 LOCK, LEASE = "a page for two", "a page for two, for a while"
@@ -37,6 +38,6 @@ def test_the_round_ends_as_soon_as_the_old_score_is_up_for_good():
 
 
 def test_both_fans_have_the_score_at_the_end_of_the_winning_lease_design():
-    designs = games.blueprint(LEASE).level(games.arguments(LEASE))["designs"]
+    designs = levels.designs(LEASE)
     (winner,) = (design for design in designs if design["verdict"] == "holds")
     assert [node["status"]["text"] for node in winner["attack"][-1]["scene"]["nodes"][:2]] == ["has the score"] * 2

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from book.game import games
 from book.game.puzzles.a_page_for_two.redial import REDIAL
+from tests.game import levels
 from tests.game.moves import last_frame, note_and_win
 
 LOCK, LEASE = "a page for two", "a page for two, for a while"
@@ -27,7 +28,7 @@ def test_a_check_that_crosses_anns_post_causes_a_deadlock():
 
 
 def test_only_endless_retries_and_a_check_that_gives_way_always_get_the_score_up():
-    designs = games.blueprint(LOCK).level(games.arguments(LOCK))["designs"]
+    designs = levels.designs(LOCK)
     assert [design["keys"] for design in designs if design["verdict"] == "holds"] == [("retry", "yield")]
 
 

@@ -2,13 +2,14 @@
 
 from book.game import games
 from distlib import explore
+from tests.game import levels
 
 NAME = "a promise in memory"
 WINNER = dict(games.blueprint(NAME).drafts())["before", "sold"]
 
 
 def test_only_a_promise_that_is_saved_first_and_kept_until_the_sale_holds():
-    designs = games.blueprint(NAME).level(games.arguments(NAME))["designs"]
+    designs = levels.designs(NAME)
     assert [design["keys"] for design in designs if design["verdict"] == "holds"] == [("before", "sold")]
 
 

@@ -4,6 +4,7 @@ import pytest
 
 from book.game import games
 from distlib import explore
+from tests.game import levels
 from tests.game.moves import note_and_win
 
 NAME = "an audit without locks"
@@ -50,7 +51,7 @@ def test_logbooks_disagree_about_a_move_when_only_one_clock_has_passed_noon(keys
 
 
 def test_a_slow_throw_needs_both_one_timestamp_and_a_wait_for_the_crown():
-    designs = games.blueprint(NAME).level(games.arguments(NAME))["designs"]
+    designs = levels.designs(NAME)
     harms = {design["keys"]: design["harm"] for design in designs}
     assert harms["throw", "crown"] == "Exactly one crown"
     assert harms["catch", "crown"] == "The crown is out to lunch"

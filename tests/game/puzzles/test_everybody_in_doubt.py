@@ -1,6 +1,7 @@
 """In the wedding's third round, the first attempt's cancellation has to arrive during the second attempt."""
 
 from book.game import games
+from tests.game import levels
 from tests.game.moves import last_frame
 
 NAME = "everybody in doubt"
@@ -29,7 +30,7 @@ def test_the_first_weddings_cancellation_releases_ann_from_the_second():
 
 
 def test_ann_waits_for_ever_unless_a_blank_register_cancels_and_letters_are_numbered():
-    designs = games.blueprint(NAME).level(games.arguments(NAME))["designs"]
+    designs = levels.designs(NAME)
     assert {design["keys"][1:]: design["verdict"] for design in designs if design["keys"][0] == "wait"} == {
         ("cancel", "number"): "holds",
         ("cancel", "ignore"): "idle",

@@ -2,6 +2,7 @@
 
 from book.game import games
 from distlib import explore
+from tests.game import levels
 from tests.game.moves import note_and_win
 
 NAME = "everyone has acknowledged"
@@ -37,7 +38,7 @@ def test_restarting_bobs_phone_splits_the_friends_only_if_it_comes_between_his_t
 
 
 def test_a_broken_design_is_diagnosed_by_its_own_fault():
-    designs = games.blueprint(NAME).level(games.arguments(NAME))["designs"]
+    designs = levels.designs(NAME)
     notes = {design["keys"]: design["attack"][-1]["scene"]["stake"]["note"] for design in designs}
     assert "both #1" in notes["ask", "wait"]
     assert "both #1" in notes["backup", "wait"]

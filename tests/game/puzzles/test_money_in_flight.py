@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from book.game import games
+from tests.game import levels
 from tests.game.moves import guarantees_broken, last_frame, note_and_win
 
 NAME = "money in flight"
@@ -71,7 +72,7 @@ def test_a_payment_is_counted_twice_if_cat_passes_it_on_ahead_of_her_own_marker(
 
 
 def test_only_counting_at_the_first_marker_and_stopping_friend_by_friend_holds():
-    designs = games.blueprint(NAME).level(games.arguments(NAME))["designs"]
+    designs = levels.designs(NAME)
     assert [design["keys"] for design in designs if design["verdict"] == "holds"] == [("marker", "each")]
 
 
