@@ -88,9 +88,10 @@ def _reachable(board: Board, most: int) -> list[int] | None:
     def successors(state: int) -> list[int]:
         if board.violated_in(state) and not _plays_on(board, state):
             return []
-        return [each for each in board.successors(state) if board.within is None or board.within(board.world(each))]
+        new = board.successors(state).difference(walk.distances)
+        return [each for each in new if board.within is None or board.within(board.world(each))]
 
-    walk = Walk(board.space.initial(), successors, most + 1)
+    walk: Walk = Walk(board.space.initial(), successors, most + 1)
     states = [*walk]
     return states if len(walk.distances) <= most else None
 

@@ -70,9 +70,17 @@ class Board(Game):
         self._learn()
 
     def _learn(self) -> None:
-        """Show the painter the first few states, so that the cards have the right boxes from the start."""
+        """Show the painter the first few states, so that the cards have the right boxes from the start.
+
+        The order of this walk numbers the messages, and so decides the order of the envelopes in every scene.
+        """
+
+        def unseen(state: int) -> set[int]:
+            return self.successors(state).difference([*walk.distances])
+
+        walk: Walk = Walk([self._initial], unseen, STATES_TO_LEARN_FROM)
         with suppress(Exception):  # a faulty handler is reported when the player reaches it
-            for _ in Walk([self._initial], self.successors, STATES_TO_LEARN_FROM):
+            for _ in walk:
                 pass
         for name, _, local_states in self.space.places:
             self.painter.learn(name, self._nodes[name], None)
