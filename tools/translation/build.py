@@ -18,10 +18,9 @@ import json
 import os
 import re
 import shutil
-import subprocess
-import sys
 from collections.abc import Iterable
 from html import escape, unescape
+from importlib import import_module
 from pathlib import Path
 from typing import Any
 
@@ -223,11 +222,19 @@ def make_pages() -> None:
     if not is_newer(made, (path for path in sources if path.suffix not in (".md", ".ipynb"))):
         shutil.rmtree(PAGES / "_build" / ".doctrees", ignore_errors=True)  # Sphinx tracks changes only in the pages.
     made.unlink(missing_ok=True)  # After a failure or an interruption, Sphinx must repeat its warnings for every page.
-    book = [str(Path(sys.executable).with_name("jupyter-book")), "build", str(SOURCES), "--path-output", str(PAGES)]
-    if subprocess.run([*book, "-W", "--keep-going", "-n"], check=False).returncode:
+    try:
+        jupyter_book("build", str(SOURCES), "--path-output", str(PAGES), "-W", "--keep-going", "-n")
+    except (RuntimeError, SystemExit) as error:
+        if isinstance(error.__cause__, KeyboardInterrupt):
+            raise error.__cause__ from None
         print("The Chinese pages failed to build: see the warnings above. The English pages aren't affected.")
         return
     made.touch()
+
+
+def jupyter_book(*arguments: str) -> None:
+    """Run Jupyter Book in this process, which has already imported the package."""
+    import_module("jupyter_book.cli.main").main(arguments, standalone_mode=False)
 
 
 def publish(html: Path) -> None:

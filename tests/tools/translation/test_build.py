@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import json
 import os
-import subprocess
 
 import pytest
 
@@ -67,10 +66,20 @@ def test_an_edit_that_sphinx_cannot_see_rebuilds_every_chinese_page(tmp_path, mo
         os.utime(tmp_path / name, (seconds, seconds))
     built = []
 
-    def jupyter_book(command, check):
+    def jupyter_book(*arguments):
         built.append("changed pages" if doctrees.exists() else "all pages")
-        return subprocess.CompletedProcess(command, 0)
 
-    monkeypatch.setattr(build.subprocess, "run", jupyter_book)
+    monkeypatch.setattr(build, "jupyter_book", jupyter_book)
     build.make_pages()
     assert built == expected
+
+
+def test_unchanged_scripts_and_settings_are_not_written_again(tmp_path, monkeypatch):
+    monkeypatch.setattr(build, "SOURCES", tmp_path)
+    monkeypatch.setattr(build, "pages_of_book", list)
+    build.write_sources()
+    files = [path for path in tmp_path.rglob("*") if path.is_file()]
+    for path in files:
+        os.utime(path, (1, 1))
+    build.write_sources()
+    assert {path.stat().st_mtime for path in files} == {1}
