@@ -83,3 +83,13 @@ def test_unchanged_scripts_and_settings_are_not_written_again(tmp_path, monkeypa
         os.utime(path, (1, 1))
     build.write_sources()
     assert {path.stat().st_mtime for path in files} == {1}
+
+
+@pytest.mark.filterwarnings("ignore::DeprecationWarning")  # from the libraries that Jupyter Book uses
+def test_a_failed_build_is_reported_and_leaves_the_pages_outdated(tmp_path, monkeypatch, capsys):
+    for name in ("ROOT", "SOURCES", "PAGES"):
+        monkeypatch.setattr(build, name, tmp_path)  # a folder without a table of contents
+    (tmp_path / ".made").touch()
+    build.make_pages()
+    assert "The Chinese pages failed to build" in capsys.readouterr().out
+    assert not (tmp_path / ".made").exists()
