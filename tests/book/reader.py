@@ -79,7 +79,6 @@ def sweep(names: Iterable[str], *sample: str) -> pytest.MarkDecorator:
 
 
 SERIOUS = {"serious", "critical"}
-CONTRAST = "color-contrast"  # this rule takes longer than all the others together
 
 # Measuring contrast is slow, and a chapter has thousands of pieces of text in a few dozen styles. Of those that have
 # the same style and the same backgrounds, only the first is measured. Text in a figure or on a board is always
@@ -106,14 +105,10 @@ SKIP_REPEATED_STYLES = """;{
 }"""
 
 
-def barriers(page: Page, *, only: str = "", without: str = "") -> list[str]:
-    """Return the serious accessibility violations that axe-core finds, by one rule, by all but one, or by all."""
+def barriers(page: Page, *rules: str) -> list[str]:
+    """Return the serious accessibility violations that axe-core finds, using the given rules or else all of them."""
     # Preloading would fetch the style sheets again, and only minor rules need it.
-    options: dict[str, object] = {"resultTypes": ["violations"], "preload": False}
-    if only:
-        options["runOnly"] = [only]
-    if without:
-        options["rules"] = {without: {"enabled": False}}
+    options = {"resultTypes": ["violations"], "preload": False} | ({"runOnly": list(rules)} if rules else {})
     found = Axe(Axe().axe_script + SKIP_REPEATED_STYLES).run(page, options=options).response["violations"]
     return [f"{one['id']}: {one['nodes'][0]['html'][:120]}" for one in found if one["impact"] in SERIOUS]
 
@@ -122,7 +117,7 @@ def barriers_in_either_theme(page: Page) -> list[str]:
     """Return the violations of a page in the light theme, and then those in the dark one, where only colours differ."""
     found = barriers(page)
     switch_theme(page, "dark")
-    found += barriers(page, only=CONTRAST)
+    found += barriers(page, "color-contrast")
     switch_theme(page, "light")
     return found
 

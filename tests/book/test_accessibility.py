@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.book.reader import CONTRAST, PATIENCE_MILLISECONDS, PHONE, Reader, barriers, barriers_in_either_theme
+from tests.book.reader import PATIENCE_MILLISECONDS, PHONE, Reader, barriers, barriers_in_either_theme
 
 pytestmark = pytest.mark.browser
 
@@ -30,6 +30,6 @@ def test_the_editor_and_the_game_have_no_serious_accessibility_violations(reader
 def test_the_contrast_check_finds_one_faint_word_among_many_that_are_otherwise_alike(page, fault):
     words = "<p><span>word</span></p>" * 20
     page.set_content(f"<article><div>{words}</div><section><p><span>faint</span></p></section></article>")
-    assert barriers(page, only=CONTRAST) == []
+    assert barriers(page, "color-contrast") == []
     page.add_style_tag(content=f"section {fault}")
-    assert barriers(page, only=CONTRAST) == ["color-contrast: <span>faint</span>"]
+    assert barriers(page, "color-contrast") == ["color-contrast: <span>faint</span>"]

@@ -14,17 +14,15 @@ import pytest
 from playwright.sync_api import Browser, Page
 
 from tests.book.reader import (
-    CONTRAST,
     DESK,
     ON_A_PHONE,
     OPEN,
     PAGES,
     PHONE,
     Reader,
-    barriers,
+    barriers_in_either_theme,
     collisions,
     sweep,
-    switch_theme,
     turn,
 )
 
@@ -79,10 +77,6 @@ def test_every_formula_is_drawn(visit):
     assert_every_formula_is_drawn(visit.reader.page)
 
 
-def test_a_page_has_no_serious_accessibility_violations_apart_from_contrast(visit):
-    assert barriers(visit.reader.page, without=CONTRAST) == []
-
-
 def test_every_dial_responds_to_the_keyboard(visit):
     dials = visit.reader.page.locator(DIALS).all()
     assert dials or visit.name != CHAPTER, "the selector no longer finds the dials"
@@ -109,13 +103,11 @@ def test_a_page_makes_no_external_requests_and_logs_no_errors(visit):
 
 
 @sweep([*PAGES, "search"], "book/index", "book/puzzles", "book/reference_labs", CHAPTER)
-def test_a_page_works_from_a_file_and_has_enough_contrast_in_either_theme(reader, names):
+def test_a_page_works_from_a_file_and_has_no_serious_accessibility_violations_in_either_theme(reader, names):
     for name in names:
         page = reader.open(f"{name}.html")
         assert_every_formula_is_drawn(page)
-        for theme in ("dark", "light"):
-            switch_theme(page, theme)
-            assert barriers(page, only=CONTRAST) == [], (name, theme)
+        assert barriers_in_either_theme(page) == [], name
         assert reader.foreign == reader.complaints == [], name
 
 

@@ -132,7 +132,7 @@ def test_the_board_says_when_a_run_can_no_longer_break_the_guarantee(page):
     expect(board.locator(".db-remark")).to_contain_text("Dead end. Even a lost “Ship #1” counts as asking")
     press(board, "rewind")
     expect(board.get_by_role("group", name="Shop", exact=True)).to_contain_text("No order yet")
-    press(board, "deliver customer", "all", "lose shop>warehouse")  # a loss that isn't a win has a reason of its own
+    press(board, "reset", "deliver customer", "all", "lose shop>warehouse")  # a loss has a reason of its own
     expect(board.locator(".db-remark")).to_contain_text("make the shop forget to ask for the bike")
 
 
