@@ -136,6 +136,7 @@ SPOIL = """() => {
 }"""
 
 
+# This test comes last, because it leaves the shared page without its snapshot.
 def test_python_starts_from_the_snapshot_and_falls_back_to_a_cold_start(look: Look) -> None:
     assert look(ASK % (HAS_BEGUN, 0)) == "<pre>True</pre>"
     look(SPOIL)

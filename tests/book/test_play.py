@@ -252,7 +252,7 @@ def test_a_prelude_cannot_be_undone_but_is_part_of_a_shared_run(page):
     harm = board.locator(".db-verdict").text_content()
     replay_to_the_end(board, copied_link(board))
     expect(board.locator(".db-verdict")).to_have_text(harm)
-    expect(board.locator(".db-lane-names span")).to_have_count(3)  # none for the app, which acts only in the prelude
+    expect(board.locator(".db-lane-names span")).to_have_count(3)  # none for the app, which never appears
 
 
 def test_a_restart_notice_does_not_crowd_the_payment_puzzles(page: Page) -> None:
