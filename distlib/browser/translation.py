@@ -97,12 +97,11 @@ class Words:
             return text
         has_code = bool(CODE.search(text))
         for pattern in self.patterns:
-            if pattern.tells or not has_code:
-                parts = pattern.parts(text)
+            if (pattern.tells or not has_code) and (parts := pattern.parts(text)):
                 if any(_cuts_a_sentence(part) for _, part in parts) and (sentences := self._in_sentences(text)):
                     return sentences
                 said = {name: self._part(name, part, inner or pattern.tells) for name, part in parts}
-                if said and None not in said.values():
+                if None not in said.values():
                     return spaced(FIELD.sub(lambda field, said=said: said[field[1]], pattern.other))  # type: ignore[misc]
         if text.endswith(",") and (item := self.say(text[:-1], inner)):  # a line of a list that is wrapped in a figure
             return f"{item}，"
