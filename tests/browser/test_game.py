@@ -12,6 +12,8 @@ from pathlib import Path
 from random import Random
 from typing import Any
 
+import pytest
+
 from distlib import explore
 from distlib.browser.game import LETTERS, Game
 from distlib.node import Complete, Invoke, Message, Node, Save, Send, SetTimer
