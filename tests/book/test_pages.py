@@ -15,8 +15,6 @@ from tests.book.page_rules import (
     unlabelled_controls,
     unnamed_pictures,
 )
-from tests.promise.records import PROMISES
-from tests.promise.records import read as read_record
 from tests.repository import ROOT, pages_in_order
 from tools.bundle_python import all_cells, live_cells
 
@@ -132,13 +130,3 @@ def test_each_page_marks_the_figures_that_can_be_played(book: Path) -> None:
     for page, cells in live.items():
         marked = parse(book / f"chapters/{page}.html").select(".cell.draws_a_run")
         assert len(marked) == len(every[page]) - len(cells), page
-
-
-@pytest.mark.parametrize("edition", ["", "zh"])
-def test_every_heading_and_claim_of_a_release_can_still_be_linked_to(book, edition):
-    missing = []
-    for page, anchors in read_record(PROMISES / "pages" / "anchors.json.gz").items():
-        html = (book / edition / f"{page}.html").read_text(encoding="utf-8")
-        if "location.replace" not in html[:400]:  # An untranslated page redirects to the English one, anchor included.
-            missing += [f"{page}#{anchor}" for anchor in anchors if f'id="{anchor}"' not in html]
-    assert missing == []

@@ -9,7 +9,7 @@ from tests.promise.records import PROMISES, read
 
 
 @pytest.mark.parametrize("edition", ["", "zh"])
-@pytest.mark.parametrize("record", sorted(PROMISES.glob("pages/anchors_*.json.gz")), ids=lambda path: path.name)
+@pytest.mark.parametrize("record", sorted(PROMISES.glob("pages/anchors*.json.gz")), ids=lambda path: path.name)
 def test_every_released_anchor_is_still_on_its_page(book, record, edition):  # noqa: F811
     missing = []
     for page, anchors in read(record).items():
