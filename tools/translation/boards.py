@@ -7,11 +7,12 @@ from collections.abc import Iterable, Iterator
 from functools import cache
 from pathlib import Path
 
-from book.game import games, puzzles, stories
+from book.game import puzzles, stories
 from book.game.replays import REPLAYS
 from distlib.browser._board import displays
 from distlib.browser._board.scene import translated
 from distlib.browser.translation import FIELD, Pattern
+from tools.bundle_levels import packed_levels, unpack
 from tools.translation.segments import Finder, hints
 
 _MOVE_KEY = re.compile(r"(deliver|lose) [\w{}]+>|timer \{[A-Z]+\}|\w+\(sender ")
@@ -30,9 +31,9 @@ def missing(known: Iterable[str], names: Iterable[str]) -> list[str]:
             needed.append(part)
 
     translated([replay.script().film() for replay in REPLAYS.values()], note)
-    for name in (*puzzles.COVER, *names):
-        for level in games.levels(name):
-            translated(level, note)
+    for levels in packed_levels([*puzzles.COVER, *names]).values():
+        for level in levels:
+            translated(unpack(level), note)
     for text in _in_displays():  # An edited cell can reach states that no replay or puzzle does.
         pattern = Pattern(text, text)
         if any(text in other or pattern.parts(other) for other in finder.table):  # such as one sentence of a story
