@@ -18,6 +18,7 @@ from docutils import nodes
 from sphinx import addnodes
 from sphinx.application import Sphinx
 from sphinx.util.docutils import ReferenceRole
+from sphinx.util.index_entries import split_index_msg
 
 FOLDER = "chapters/"
 _GLOSSARY_ENTRY = re.compile(r"(?m)^(\S.*)\n(\S.*)\n  .*\{chapter\}`[^`]*<([^`>]+)>`")
@@ -62,7 +63,8 @@ def see_targets(app: Sphinx, page: str, source: list[str]) -> None:
 def enter_search_words(app: Sphinx) -> Iterable[tuple[str, dict[str, Any], str]]:
     """Add the keywords to the search index as "main" entries, which rank first.
 
-    An `index` directive would have the same effect, but Sphinx drops its entries when another page is rebuilt.
+    Sphinx drops a page's index entries, such as the glossary's terms, from the search index whenever it rebuilds only
+    other pages. They are therefore restored here as well.
     """
     keywords = {chapter: {*words} for chapter, words in SEARCHED_AS.items()}
     if "book/glossary" in app.env.found_docs:
@@ -70,6 +72,9 @@ def enter_search_words(app: Sphinx) -> Iterable[tuple[str, dict[str, Any], str]]
         for *terms, chapter in _GLOSSARY_ENTRY.findall(glossary):
             keywords.setdefault(chapter, set()).update(terms)
     entries = app.builder.indexer._index_entries
+    for page, listed in app.env.domaindata["index"]["entries"].items():
+        own = {(word, target, main) for kind, text, target, main, _ in listed for word in split_index_msg(kind, text)}
+        entries.setdefault(page, sorted(own))
     for chapter, words in keywords.items():
         if words and (page := FOLDER + chapter) in app.env.found_docs:
             entries[page] = [(word, "", "main") for word in sorted(words)]
