@@ -129,6 +129,19 @@ def test_the_ledger_follows_the_chapters(small_book: SmallBook) -> None:
         assert "Exercise 1" in small_book.page(f"chapters/topic/{name}").get_text()
 
 
+def test_a_term_stays_in_the_search_index_when_only_another_page_is_rebuilt(tmp_path, monkeypatch):
+    monkeypatch.syspath_prepend(EXTENSIONS)
+    (tmp_path / "conf.py").write_text('extensions = ["chapters"]', encoding="utf-8")
+    terms = ":orphan:\n\nTerms\n=====\n\n.. glossary::\n\n   quorum\n      Enough replicas.\n"
+    (tmp_path / "terms.rst").write_text(terms, encoding="utf-8")
+    for text in ("First", "Edited"):
+        (tmp_path / "index.rst").write_text(f"Title\n=====\n\n{text}\n", encoding="utf-8")
+        assert build_main(["-W", "-q", str(tmp_path), str(tmp_path / "html")]) == 0
+    index = (tmp_path / "html/searchindex.js").read_text(encoding="utf-8")
+    entries = json.loads(index[index.index("(") + 1 : -1])["indexentries"]
+    assert [entry[1] for entry in entries["quorum"]] == ["term-quorum"]
+
+
 def test_a_malformed_claim_fails_the_build(small_book: SmallBook) -> None:
     made = small_book.build(first=notebook("First", {**CLAIM, "values": []}))
     assert made.returncode != 0
