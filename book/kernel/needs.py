@@ -86,7 +86,7 @@ def is_valid(source: str) -> bool:
     return True
 
 
-@lru_cache(maxsize=500)
+@lru_cache(maxsize=2000)  # enough for every cell of the book
 def _statements(source: str, cell: int) -> list[Statement]:
     found = []
     for tree, text in _split(source) if is_valid(source) else ():

@@ -143,6 +143,7 @@ class Pattern:
     def __init__(self, text: str, other: str) -> None:
         self.between, self.names, self.other = FIELD.split(text)[::2], FIELD.findall(text), other
         self.length = len("".join(self.between))
+        self._longest = max(self.between, key=len)
         self.tells = len(re.sub(" |,|and", "", "".join(self.between))) + sum(map(str.isdigit, self.names)) > 1
         """Whether the pattern is specific, as opposed to matching any text that contains a comma or "and"."""
 
@@ -162,7 +163,8 @@ class Pattern:
 
     def parts(self, text: str) -> list[tuple[str, str]]:
         """Return each field's name and matched text, or an empty list if the text doesn't match."""
-        if self.between == ["", ""]:  # a lone field would match any text, and translating that would never end
+        # A lone field would match any text, and translating that would never end.
+        if self._longest not in text or self.between == ["", ""]:
             return []
         if ", " in text and not "".join(self.between).strip():  # `{1} {state} {2}` mustn't span the items of a list
             return []

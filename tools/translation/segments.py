@@ -18,9 +18,11 @@ import re
 import tokenize
 from bisect import insort
 from collections.abc import Callable, Iterable, Iterator, Mapping
+from functools import cache
 from html import escape, unescape
+from itertools import accumulate
 from pathlib import Path
-from typing import Any
+from typing import Any, NamedTuple
 
 from docutils.nodes import make_id
 
@@ -119,35 +121,63 @@ def in_code(source: str, say: Say, shown: str, defined: Mapping[str, bool] | Non
     `defined` is the result of `_defined_strings` for the whole notebook, if the code is one of its cells. Raise a
     ValueError if a translation would change the code's behaviour.
     """
-    lines = source.splitlines(keepends=True)
-    starts = [sum(map(len, lines[:number])) for number in range(len(lines))]
     changes: list[tuple[int, int, str]] = []
-    for token in tokenize.generate_tokens(io.StringIO(source).readline):
-        if token.type == tokenize.COMMENT and (said := say(token.string.lstrip("# "))) is not None:
-            begin = starts[token.start[0] - 1] + token.start[1]
-            changes.append((begin, begin + len(token.string), f"# {said}"))
+    for begin, comment in _comments(source):
+        if (said := say(comment.lstrip("# "))) is not None:
+            changes.append((begin, begin + len(comment), f"# {said}"))
     defined = _defined_strings([source]) if defined is None else defined
-    tree = ast.parse(source)
-    lookups, caveats = _lookups(tree), _caveats(tree)
-    for node, is_prose in _strings(tree):
-        key = lookups.get(id(node))
-        if key is not None and key not in defined:
+    for string in _strings_in(source):
+        if string.key is not None and string.key not in defined:
             continue  # The dictionary is the library's, so its keys are in English.
-        is_read = is_prose if key is None else defined[key]  # A lookup is translated whenever its key is.
-        segment = ast.get_source_segment(source, node) or ""
+        # A lookup is translated whenever its key is.
+        is_read = (string.is_prose or string.is_caveat) if string.key is None else defined[string.key]
+        segment = source[string.begin : string.end]
         text = "".join(part[2] for part in LITERAL.finditer(segment))
-        is_read = is_read or (key is None and id(node) in caveats)
         is_plain = re.fullmatch(f"(?:{LITERAL.pattern})+", segment)
         if is_plain and (is_read or _is_seen(text, shown)) and (said := say(text)) is not None:
-            row = node.lineno - 1
-            begin = starts[row] + len(lines[row].encode()[: node.col_offset].decode())
-            changes.append((begin, begin + len(segment), _as_literals(said, segment)))
+            changes.append((string.begin, string.end, _as_literals(said, segment)))
     translated = source
     for begin, end, new in sorted(changes, reverse=True):
         translated = translated[:begin] + new + translated[end:]
-    if _shape(translated) != _shape(source):
+    if changes and _shape(translated) != _shape(source):
         raise ValueError(f"a translation changes what this code does:\n{translated}")
     return translated
+
+
+class _String(NamedTuple):
+    """A string in some code. It has a `key` if it is a subscript."""
+
+    node: ast.expr
+    begin: int
+    end: int
+    key: str | None
+    is_prose: bool
+    is_caveat: bool
+
+
+@cache
+def _comments(source: str) -> list[tuple[int, str]]:
+    """Return the position and the text of each comment in some code."""
+    starts = [0, *accumulate(map(len, io.StringIO(source)))]
+    tokens = tokenize.generate_tokens(io.StringIO(source).readline)
+    return [(starts[row - 1] + column, text) for kind, text, (row, column), *_ in tokens if kind == tokenize.COMMENT]
+
+
+@cache
+def _strings_in(source: str) -> list[_String]:
+    """Return the strings in some code. A build goes through each cell several times."""
+    tree, lines = ast.parse(source), source.encode().splitlines(keepends=True)
+    lookups, caveats = _lookups(tree), _caveats(tree)
+
+    def position(row: int, byte: int | None) -> int:
+        return len(b"".join([*lines[: row - 1], lines[row - 1][:byte]]).decode())
+
+    found = []
+    for node, is_prose in _strings(tree):
+        begin = position(node.lineno, node.col_offset)
+        end = position(node.end_lineno or node.lineno, node.end_col_offset)
+        found.append(_String(node, begin, end, lookups.get(id(node)), is_prose, id(node) in caveats))
+    return found
 
 
 def _caveats(tree: ast.AST) -> set[int]:
@@ -191,11 +221,11 @@ def _lookups(tree: ast.Module) -> dict[int, str]:
 def _defined_strings(sources: Iterable[str]) -> dict[str, bool]:
     """Return the strings that occur in some cells other than as subscripts, each with whether it is ever prose."""
     found: dict[str, bool] = {}
-    for tree in map(ast.parse, sources):
-        lookups = _lookups(tree)
-        for node, is_prose in _strings(tree):
-            if isinstance(node, ast.Constant) and id(node) not in lookups:
-                found[str(node.value)] = is_prose or found.get(str(node.value), False)
+    for source in sources:
+        for string in _strings_in(source):
+            if isinstance(string.node, ast.Constant) and string.key is None:
+                text = str(string.node.value)
+                found[text] = string.is_prose or found.get(text, False)
     return found
 
 
@@ -275,14 +305,19 @@ def in_output(html: str, say: Say) -> str:
     return "".join([*parts, in_html(html[done:], say)])
 
 
+@cache
+def _texts_in(html: str) -> list[str]:
+    found: list[str] = []
+    in_output(inlined(html), found.append)
+    return found
+
+
 def _shown(notebook: dict[str, Any]) -> Iterator[str]:
     for cell in notebook["cells"]:
         for output in cell.get("outputs", []):
             data = output.get("data", {})
-            found: list[str] = []
-            in_output(inlined("".join(data.get("text/html", ""))), found.append)
             yield from (
-                *found,
+                *_texts_in("".join(data.get("text/html", ""))),
                 *(" ".join("".join(text).split()) for text in (output.get("text", ""), data.get("text/plain", ""))),
             )
 
