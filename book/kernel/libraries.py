@@ -104,5 +104,6 @@ class Libraries:
         contents = _contents(owner)
         self._originals[id(owner)] = owner, contents
         for name, value in contents.items() if depth else ():
-            if not isinstance(value, ModuleType) and not str(name).startswith("_"):
+            is_restless = isinstance(value, type) and str(value.__module__).partition(".")[0] in RESTLESS
+            if not (isinstance(value, ModuleType) or is_restless or str(name).startswith("_")):
                 self._watch(value, depth - 1)

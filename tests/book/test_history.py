@@ -4,6 +4,7 @@ import random
 
 import numpy as np
 import pytest
+from tqdm import tqdm
 
 from book.kernel.history import History, RestartError
 from distlib.consistency import voting
@@ -92,3 +93,12 @@ def test_a_patch_is_noticed_in_the_cell_that_first_imports_its_library(chapter, 
     chapter.run("import my_settings; my_settings.LIMITS['retries'] += 1")
     with pytest.raises(RestartError):
         chapter.run("pass")
+
+
+def test_a_progress_bar_is_not_mistaken_for_a_change_to_a_library(chapter, monkeypatch):
+    monkeypatch.setattr(tqdm, "monitor", None)  # The first bar starts a thread, and keeps it here.
+    cells = "from distlib.runtimes.simulator.many_seeds import tqdm", "list(tqdm([1], delay=20))"
+    chapter.run(*cells)
+    tqdm.monitor.exit()
+    assert chapter.run(*cells) == [cells[-1]]
+    tqdm.monitor.exit()
