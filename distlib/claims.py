@@ -295,10 +295,11 @@ def _missed_events(result: Any, reference: Any, within: float) -> _Outcome | Non
     samples = samples.astype(float).ravel()
     usual, gap = np.median(samples), abs(samples.mean() - reference)
     events = np.count_nonzero(~np.isclose(samples, usual, atol=0))
-    effect = np.abs(samples - usual).max() if events else abs(usual)  # An unseen event might double a sample.
+    size = abs(usual) if samples.any() else 1  # Samples that are all zero have no scale, so we take them for counts.
+    effect = np.abs(samples - usual).max() if events else size  # An unseen event might double a sample.
     unseen = pdtri(events, ndtr(-LARGEST_DEVIATION)) - events  # how many fewer than expected chance can produce
     is_rare = events < min(_FEW_EVENTS, _RARE_SHARE * samples.size)
-    if is_rare and gap <= min(within * abs(usual), unseen * effect / samples.size):
+    if is_rare and gap <= min(within * size, unseen * effect / samples.size):
         advice = _more_samples(_ENOUGH_EVENTS * effect / gap)
         return _Outcome("?", f"The samples hardly vary, so they may have missed a rare event: {advice}.")
     if samples.min() < 0 or not samples.mean() < reference < math.inf:

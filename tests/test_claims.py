@@ -230,3 +230,10 @@ def test_a_claim_prints_the_assumptions_of_its_search(outcome):
 
 def test_a_claim_prints_the_warnings_of_its_explanation(outcome):
     assert "Absent" in outcome(explained=explain(tpc.banks(1), always=VACUOUS))
+
+
+@pytest.mark.parametrize(
+    ("predicted", "runs", "mark"), [(0.005, 100, "?"), (0.005, 2000, "✗"), (0.04, 10, "?"), (0.06, 10, "✗")]
+)
+def test_counts_of_zero_contradict_a_small_prediction_only_if_there_are_enough_of_them(outcome, predicted, runs, mark):
+    assert outcome(predicted=predicted, simulated=[0] * runs)[0] == mark

@@ -53,3 +53,7 @@ def test_the_miss_ratio_holds_for_leases_that_cover_many_reads(workload):
 
 def test_the_lost_chunks_follow_the_numbers_in_the_bet():
     assert edit(REPLICATION, "5000, 50, 10_000_000", "40, 8, 100_000").agrees
+
+
+def test_a_power_failure_too_small_to_lose_data_leaves_the_claim_undecided():
+    assert edit(REPLICATION, "5000, 50, 10_000_000", "5000, 5, 1_000_000").marks == "?"
