@@ -61,7 +61,7 @@ def experiment(chapter, which=0, /, **values):
         assignment, lines = parameters(sources[number])[name], sources[number].splitlines()
         lines[assignment.lineno - 1 : assignment.end_lineno] = [f"{name} = {value}"]
         sources[number] = "\n".join(lines)
-    return _run(sources, number)
+    return run_edited(sources, number)
 
 
 def edit(chapter, old, new, following=0):
@@ -69,10 +69,10 @@ def edit(chapter, old, new, following=0):
     sources, _ = cells_of(chapter)
     (number,) = [number for number, source in enumerate(sources) if old in source]
     sources[number] = sources[number].replace(old, new)
-    return _run(sources, number, following)
+    return run_edited(sources, number, following)
 
 
-def _run(sources, edited, following=0):
+def run_edited(sources, edited, following=0):
     """Run the edited cell, and every later cell with a claim that depends on it."""
     shown, needed = [], []
     for number in range(edited, len(sources)):

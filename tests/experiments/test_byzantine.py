@@ -16,5 +16,8 @@ def test_a_liar_and_a_crash_break_totality_unless_two_faults_are_tolerated():
     assert two.agrees
 
 
-def test_an_attacker_who_gives_up_early_succeeds_less_often_than_the_model_predicts():
-    assert edit(BYZANTINE, "give_up = 10", "give_up = 2").marks == "✗"
+@pytest.mark.parametrize(("old", "new"), [("give_up = 10", "give_up = 2"), ("percent = 30", "percent = 50")])
+def test_the_claim_follows_an_attacker_who_gives_up(old, new):
+    outcome = edit(BYZANTINE, old, new)
+    assert outcome.agrees
+    assert outcome["with_giving_up"](0.3, 6, 100) == pytest.approx(outcome["bft"].double_spend_probability(0.3, 6))

@@ -38,7 +38,7 @@ def test_thirty_caches_are_warm_before_one_fails():
 
 
 def test_the_hit_ratio_claim_follows_the_number_of_caches_in_the_bet():
-    assert edit(DISTRIBUTION, "fewer_caches = 10, 5", "fewer_caches = 35, 5").agrees
+    assert edit(DISTRIBUTION, "fewer_caches = 10, 5", "fewer_caches = 40, 5").agrees
 
 
 def test_a_larger_ring_answers_fewer_lookups():

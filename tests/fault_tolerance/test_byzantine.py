@@ -172,3 +172,7 @@ def test_an_unknown_role_is_rejected():
 @pytest.mark.parametrize("name", exercises_of(bft.exercises))
 def test_an_exercise_judges_its_sample_answers_correctly(name):
     assert sample_faults(getattr(bft.exercises, name)) == []
+
+
+def test_a_payment_without_confirmations_is_always_reversed():
+    assert all(bft.double_spend(seed, 30, confirmations=0) for seed in range(20))

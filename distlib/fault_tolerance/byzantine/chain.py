@@ -85,7 +85,7 @@ class Attacker(Node[Message, None]):
     public_length: int = 0
 
     def on_start(self, saved: None) -> Step[Self]:
-        return self, ()
+        return self.consider()
 
     def on_found(self, lottery: str) -> Step[Self]:
         return replace(self, blocks=(*self.blocks, "other payments")).consider()
