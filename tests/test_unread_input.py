@@ -5,7 +5,7 @@ import json
 import re
 from contextlib import suppress
 from io import StringIO
-from itertools import product
+from itertools import combinations, product
 from random import Random
 
 import pytest
@@ -13,6 +13,8 @@ import pytest
 from distlib.caching.distribution.__main__ import main as trace_command
 from distlib.judge import main as judge_command
 from distlib.planning.__main__ import _main as planning_command
+from distlib.planning._config import read_plan
+from distlib.planning._files import InputError
 
 CHANGES = ("rename", "empty", "null", "remove")
 NEW_NAME = "zebra"
@@ -134,3 +136,29 @@ def test_the_planning_command_refuses_a_damaged_setting_or_states_its_default(ru
             assert (status, OPTIONAL[path][1] in output) == (0, True), output
         else:
             assert (status, expected in output) == (2, True), output
+
+
+@pytest.mark.parametrize("is_triangular", [False, True])
+def test_the_planning_command_names_a_column_of_round_trips_whose_loss_changes_its_delays(tmp_path, is_triangular):
+    rng, places = Random(1), ["east", "west", "north"]
+    times = {pair: rng.randrange(10, 90) for pair in combinations(places, 2)}
+    times |= {} if is_triangular else {pair[::-1]: time for pair, time in times.items()}
+    rows = [{"from": source} | {target: times.get((source, target)) for target in places} for source in places]
+    settings = {key: value for key, value in DEPLOYMENT.items() if key != "round_trips.east.west"}
+    settings |= {"replicas": json.dumps([f"{place}/1" for place in places])}
+    settings |= {"round_trips.file": '"trips.csv"', "round_trips.unit": '"ms"'}
+    (tmp_path / "plan.toml").write_text("".join(f"{key} = {value}\n" for key, value in settings.items()), "utf-8")
+
+    def outcome(rows):
+        (tmp_path / "trips.csv").write_text(as_csv(rows), "utf-8")
+        try:
+            delays = read_plan(tmp_path / "plan.toml").deployment.delays
+        except InputError as error:
+            return str(error)
+        return {(frozenset(pair), delay) for pair, delay in delays.items()}
+
+    whole = outcome(rows)
+    assert len(whole) == 2 * len(places), whole
+    for place, change in product(places, CHANGES):
+        result = outcome([changed(row, place, change) for row in rows])
+        assert result == whole or (isinstance(result, str) and re.search(f"'({place}|{NEW_NAME})'", result)), result
