@@ -1,9 +1,10 @@
 """Measure how long a reader waits for each chapter's first experiment under ``make read``.
 
-The reader opens the page, edits the experiment for a few seconds, runs it, edits it again and runs it again. We report
-both waits, the kernel's processor time, and its memory. It needs the built book, Chromium and an idle machine.
+The reader scrolls to the experiment, reads for a while, edits it for a few seconds, runs it, edits it again and runs it
+again. We report both waits, the kernel's processor time, and its memory. It needs the built book, Chromium and an idle
+machine.
 
-Run: ``python -m benchmarks.page_waits [--typing-seconds 5] [--every 1]``
+Run: ``python -m benchmarks.page_waits [--reading-seconds 15] [--typing-seconds 5] [--every 1]``
 """
 
 from __future__ import annotations
@@ -13,7 +14,7 @@ import shutil
 import time
 from statistics import median
 
-from playwright.sync_api import sync_playwright
+from playwright.sync_api import Page, sync_playwright
 
 from tests.book.reading import Server, Tab
 from tests.repository import ROOT
@@ -23,9 +24,13 @@ EXPERIMENT = ".tag_experiment"
 COLUMNS = ("first wait, s", "its CPU, s", "next wait, s", "its CPU, s", "kernel, MB")
 
 
-def measure(tab: Tab, server: Server, page: str, typing_seconds: float) -> list[float]:
+def measure(window: Page, server: Server, page: str, reading_seconds: float, typing_seconds: float) -> list[float]:
     """Return one row of the table. The first processor time includes the kernel's start and the cells above."""
+    tab = Tab(window.goto, window.evaluate)
     tab.open(server, page)
+    tab.do(EXPERIMENT, "cell.scrollIntoView()")
+    window.mouse.wheel(0, -100)
+    time.sleep(reading_seconds)
     row, used_seconds = [], 0.0
     for pause_seconds in (typing_seconds, 0):
         tab.change(EXPERIMENT, "$", "\n# edited")
@@ -44,6 +49,7 @@ def measure(tab: Tab, server: Server, page: str, typing_seconds: float) -> list[
 def main() -> None:
     """Print a row for each chapter, and then the medians and the maxima."""
     parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--reading-seconds", type=float, default=15, help="the time before the first edit")
     parser.add_argument("--typing-seconds", type=float, default=5, help="how long the first edit takes")
     parser.add_argument("--every", type=int, default=1, help="measure only every nth chapter")
     arguments = parser.parse_args()
@@ -54,9 +60,9 @@ def main() -> None:
     with Server(HTML) as server, sync_playwright() as driver:
         program = shutil.which("chromium-headless-shell") or shutil.which("chromium")
         window = driver.chromium.launch(executable_path=program, args=["--disable-background-networking"]).new_page()
-        tab = Tab(window.goto, window.evaluate)
         for path in pages[:: arguments.every]:
-            rows.append(measure(tab, server, path.relative_to(HTML).as_posix(), arguments.typing_seconds))
+            page = path.relative_to(HTML).as_posix()
+            rows.append(measure(window, server, page, arguments.reading_seconds, arguments.typing_seconds))
             print(*(f"{value:14.2f}" for value in rows[-1]), "", path.stem, flush=True)
     for summary in (median, max):
         print(*(f"{summary(column):14.2f}" for column in zip(*rows, strict=True)), "", summary.__name__)

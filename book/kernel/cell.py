@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import ast
+import gc
 import os
 import sys
 from collections.abc import Sequence
@@ -53,6 +54,7 @@ class Printed(StringIO):
 
 def prepare(page: str, language: str) -> None:
     """Set up a new kernel, and import the slow libraries while the reader is still typing."""
+    gc.set_threshold(50_000)  # By default, the collector takes up to a tenth of a simulation's time.
     shell = IPython.get_ipython()
     shell.extension_manager.load_extension("distlib.claims")
     for module in ("scipy.stats", "distlib.figures.plot"):

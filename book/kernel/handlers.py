@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import os
 import re
+from functools import lru_cache
 from pathlib import Path
 from typing import Any
 
@@ -74,9 +75,15 @@ class Analysis(APIHandler):
         sources = (self.get_json_body() or {}).get("sources")
         if not isinstance(sources, list) or not all(isinstance(source, str) for source in sources):
             raise web.HTTPError(400, "`sources` must be a list of strings")
-        sources = [*map(TransformerManager().transform_cell, sources)]  # type: ignore[no-untyped-call]
+        sources = [*map(_as_python, sources)]
         found = [needs(sources[:number], source) for number, source in enumerate(sources)]
         self.finish({"needs": [{"code": code_of(each), "cells": [one.cell for one in each]} for each in found]})
+
+
+@lru_cache(maxsize=500)
+def _as_python(source: str) -> str:
+    """Expand a cell's magics. The page sends every cell before each run, and few of them have changed."""
+    return TransformerManager().transform_cell(source)  # type: ignore[no-untyped-call]
 
 
 def kernel_routes(folder: Path, base_url: str, *, is_hosted: bool) -> list[Any]:

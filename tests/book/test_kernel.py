@@ -137,6 +137,16 @@ def test_the_cells_above_run_while_the_reader_types(server, tab, page):
     assert "Wall time" in tab.run(EXPERIMENT)
 
 
+def test_the_cells_above_run_when_the_reader_approaches_an_experiment_but_not_when_a_link_does(server, tab, page):
+    tab.open(server)
+    tab.do(EXPERIMENT, "cell.scrollIntoView(); for (const _ of [1, 2, 3]) await new Promise(requestAnimationFrame)")
+    assert page.locator(".kernel-progress").count() == 0
+    page.mouse.wheel(0, -1000)
+    expect(page.locator(".kernel-progress")).to_contain_text("Running the cells above")
+    tab.write(1, "6 * 7")
+    assert tab.run(1) == "42"
+
+
 def test_a_saved_notebook_has_no_outputs_from_the_first_edit_onwards(server, tab, page):
     tab.open(server)
     mine = tab.change(EXPERIMENT, "$", " # mine")

@@ -41,8 +41,8 @@ const pointTo = ({ element }, words) => {
 
 const runningAbove = (number, total) => `Running the cells above: ${number} of ${total}…`;
 
-/* While the reader types in a cell, run the book's cells above it, as far as the first edit. Each is a request of its own,
- * so that a run waits for at most one of them. */
+/* Run the book's cells above a cell in advance, as far as the first edit. Each is a request of its own, so that a run waits
+ * for at most one of them. */
 let warming; // the cell for which this is under way
 const warmUp = async (cell, live) => {
   if (job || !cell.versions.isOwn || warming === cell) return;
@@ -59,6 +59,18 @@ const warmUp = async (cell, live) => {
   }
   note.remove();
   if (warming === cell) warming = undefined;
+};
+
+/* Warm up for an experiment while the reader is still a few screens away from it. We wait for a key or a gesture, so that
+ * a link alone can't start a kernel. */
+const warmUpOnApproach = () => {
+  const approach = (entries) => {
+    const near = entries.find((entry) => entry.isIntersecting)?.target;
+    if (near && !warming) warmUp(cellOf(near), book.cells.open(near));
+  };
+  const observer = new IntersectionObserver(approach, { rootMargin: "0px 0px 300%" });
+  const watch = () => cells.forEach(({ element }) => element.matches(".tag_experiment") && observer.observe(element));
+  for (const type of ["keydown", "pointerdown", "wheel"]) addEventListener(type, watch, { once: true, passive: true });
 };
 
 /* Show the time and the Stop button while the kernel takes long over a promise. */
@@ -269,3 +281,4 @@ for (const cell of cells) {
   followDials(cell);
 }
 if (cells.some(isEdited)) analyseSoon();
+if (!book.server.isHosted) warmUpOnApproach(); // On a hub, only the students who edit should take up memory.
