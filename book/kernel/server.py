@@ -51,6 +51,13 @@ class Kernels(AsyncMappingKernelManager):
         await kernel.provisioner.wait()
         await super().shutdown_kernel(kernel_id, now=True, restart=restart)  # type: ignore[no-untyped-call]
 
+    async def shutdown_all(self, now: bool = False) -> None:  # type: ignore[override]
+        """Kill every kernel when the server stops. Jupyter's own method doesn't call `shutdown_kernel`."""
+        for kernel_id in self.list_kernel_ids():
+            with suppress(KeyError, web.HTTPError):  # Its page may have ended it in the meantime.
+                await self.shutdown_kernel(kernel_id)
+        await super().shutdown_all(now=True)
+
 
 class Connection(ZMQChannelsWebsocketConnection):
     """A page's socket, which gives up quietly if the page or the kernel goes away while it waits for the start."""

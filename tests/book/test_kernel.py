@@ -144,7 +144,7 @@ def test_the_cells_above_run_when_the_reader_approaches_an_experiment_but_not_wh
     page.mouse.wheel(0, -1000)
     expect(page.locator(".kernel-progress")).to_contain_text("Running the cells above")
     tab.write(1, "6 * 7")
-    assert tab.run(1) == "42"
+    assert tab.run(1) == "42\n"
 
 
 def test_a_saved_notebook_has_no_outputs_from_the_first_edit_onwards(server, tab, page):
@@ -181,6 +181,15 @@ def test_a_dropped_connection_is_not_blamed_on_the_server(server, tab, page):
     tab.wait_for(1, "42")
     page.evaluate("socket.close()")
     assert "connection to Python was lost" in tab.status(1)
+
+
+def test_stopping_the_server_while_a_cell_runs_prints_no_traceback(book, tab, capfd):
+    with Server(book) as server:
+        tab.open(server)
+        tab.write(1, "import signal, time; signal.signal(2, signal.SIG_IGN); print(6 * 7, flush=True); time.sleep(1)")
+        tab.start(1)
+        tab.wait_for(1, "42")
+    assert "Traceback" not in capfd.readouterr().err
 
 
 def test_leaving_while_the_kernel_starts_prints_no_traceback(book, tab, page, capfd):

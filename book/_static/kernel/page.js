@@ -123,7 +123,7 @@ const execute = async (cell, live, code) => {
   const edited = cells.filter(isEdited).map((other) => cells.indexOf(other));
   cell.ranWith = { needs: cell.needs, above: code.slice(0, place) };
   await showingProgress(live, own.call("run", [code.slice(0, place + 1), edited, draws], show));
-  // Ctrl-C interrupts the kernel some time before the server stops answering, which `analyse` then reports.
+  // A hub's server that is stopping interrupts the kernel some time before it stops answering, which `analyse` then reports.
   for (let seconds = 0; !report && !job.reason && seconds < SHUTDOWN_SECONDS; seconds++) {
     await new Promise((wake) => setTimeout(wake, 1000));
     await analyse();
