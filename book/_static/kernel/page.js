@@ -62,11 +62,11 @@ const warmUp = async (cell, live) => {
 };
 
 /* Warm up for an experiment while the reader is still a few screens away from it. We wait for a key or a gesture, so that
- * a link alone can't start a kernel. */
+ * a link alone can't start a kernel. Once the reader has run a cell, scrolling mustn't change the names that its dials use. */
 const warmUpOnApproach = () => {
   const approach = (entries) => {
     const near = entries.find((entry) => entry.isIntersecting)?.target;
-    if (near && !warming) warmUp(cellOf(near), book.cells.open(near));
+    if (near && !warming && !cells.some(hasWorkingWidgets)) warmUp(cellOf(near), book.cells.open(near));
   };
   const observer = new IntersectionObserver(approach, { rootMargin: "0px 0px 300%" });
   const watch = () => cells.forEach(({ element }) => element.matches(".tag_experiment") && observer.observe(element));
