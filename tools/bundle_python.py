@@ -76,11 +76,12 @@ def main(folder: Path, book: Path = ROOT, words: Mapping[str, Any] = MappingProx
     pack(folder / "distlib.zip", book, words)
     with ZipFile(folder / "distlib.zip") as archive:
         (folder / "cells.json").write_bytes(archive.read("distlib/cells.json"))
-    names = [*PYODIDE, "distlib.zip", MEMORY, "worker.js"]
+    names = [*PYODIDE, "distlib.zip", MEMORY]
     if all((folder / name).is_file() for name in PYODIDE):
         if book == ROOT and not has_current_memory(folder):  # Translated editions share this memory snapshot.
             remember(folder)
         there = [folder / name for name in names if (folder / name).is_file()]
+        there.append(book / "book/_static/live/worker.js")  # Sphinx may not have copied it yet.
         sums = {path.name: hashlib.sha256(path.read_bytes()).hexdigest()[:16] for path in there}
         (folder / "sums.json").write_text(json.dumps(sums), encoding="utf-8")
 

@@ -112,7 +112,8 @@ def lighten(app: Sphinx, exception: Exception | None) -> None:
         path.unlink()
     for pattern in ("*.js", "scripts/*.js", "live/*.js"):
         for path in static.glob(pattern):
-            used.update(NAME.findall(path.read_text(encoding="utf-8")))
+            if not path.name.startswith("pyodide"):  # It styles nothing, and may still be being unpacked.
+                used.update(NAME.findall(path.read_text(encoding="utf-8")))
     for pattern in LARGE_STYLE_SHEETS:
         for path in static.glob(pattern):
             path.write_text(lighter_style_sheet(path.read_text(encoding="utf-8"), used), encoding="utf-8")

@@ -50,7 +50,7 @@ def alongside(*command: object, log: "Path | None" = None) -> "Iterator[None]":
         status = wait_for(process)
         held.seek(0)
         for line in [] if interruptions else held.read().decode(errors="replace").splitlines():
-            say(line)
+            print(line, file=sys.stderr, flush=True)
     if status:
         sys.exit(status)
 
