@@ -18,6 +18,7 @@ from typing import Any
 from distlib.node import Effect, Effects, Map
 from distlib.runtimes._copying import attributes, with_attributes
 
+SCALARS = frozenset({str, int, float, bool, type(None)})
 SET_ITERATOR = type(iter({0}))
 MOST_YOUNG_OBJECTS = 1_000
 """How many objects `SetLoops` is prepared to look through."""
@@ -49,6 +50,8 @@ class Reversed(frozenset[Any]):
 def reverse_sets(value: Any) -> Any:
     """Return an equal value in which every set whose order depends on the hash seed is reversed."""
     kind = value.__class__
+    if kind in SCALARS or (kind is tuple and SCALARS.issuperset(map(type, value))):
+        return value
     if kind is frozenset:
         return value if _has_fixed_order(value) else Reversed(value)
     if kind is tuple or (isinstance(value, tuple) and hasattr(value, "_make")):

@@ -102,7 +102,8 @@ def no_leader_can_lack_a_commit(world):
     return all(entry in log for log in electable for entry in committed)
 
 
-@pytest.mark.parametrize("size", [3, pytest.param(5, marks=pytest.mark.slow)])
+@pytest.mark.slow
+@pytest.mark.parametrize("size", [3, 5])
 def test_figure_8_of_the_raft_paper_is_found_from_empty_logs(size):
     nodes, servers = raft(MajorityServer, size)
     found = stress(nodes, always={"kept": no_leader_can_lack_a_commit}, crashes=servers, runs=1000)
@@ -292,7 +293,11 @@ class Tenant(Node):
 
 @pytest.mark.parametrize(
     ("timing", "needed"),
-    [(Timing(delay=(0, 0.5)), 1.5), (Timing(0.2, (0, 0)), 1.5), (Timing(delay=(0, 0), pause=0.5), 2)],
+    [
+        (Timing(delay=(0, 0.5)), 1.5),
+        pytest.param(Timing(0.2, (0, 0)), 1.5, marks=pytest.mark.slow),
+        pytest.param(Timing(delay=(0, 0), pause=0.5), 2, marks=pytest.mark.slow),
+    ],
     ids=str,
 )
 def test_a_run_keeps_to_the_bounds_on_time_and_comes_close_to_them(timing, needed):
@@ -381,3 +386,25 @@ def test_a_protocol_that_floods_the_network_is_reported_within_its_budget():
 
     found = stress({"a": Gossip("b"), "b": Gossip("a")}, eventually=quiet, messages="multiset")
     assert '"quiet" was not reached in time' in str(found)
+
+
+@pytest.mark.parametrize("seed", range(5))
+def test_a_crash_is_aimed_at_the_one_step_among_many_alike_that_changes_the_disk(seed):
+    @dataclass(frozen=True)
+    class HastyOffice(Node):
+        owner: str | None = None
+
+        def on_start(self, saved):
+            return replace(self, owner=saved), ()
+
+        def on_message(self, source, message):
+            owner = self.owner or source
+            return replace(self, owner=owner), (Send(source, owner), Save(owner))
+
+    def one_owner(world):
+        return len({owner for source, _, owner in world.in_flight if source == "server"}) <= 1
+
+    nodes = {f"c{number}": Asker() for number in range(20)} | {"server": HastyOffice()}
+    answered = {"answered": lambda world: all(asker.status != "asking" for asker in world.of(Asker))}
+    found = stress(nodes, always=one_owner, eventually=answered, crashes=["server"], runs=100, seed=seed)
+    assert "one_owner" in found.violations

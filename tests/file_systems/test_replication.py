@@ -7,12 +7,12 @@ from math import comb
 import numpy as np
 import pytest
 
-from distlib import explore
+from distlib import Partition, explore, simulate
 from distlib.analysis.mutants import altered, leaving_out, useless
 from distlib.exercise import exercises_of
 from distlib.file_systems import replication as rep
 from distlib.file_systems.replication.mistakes import EagerPrimary
-from distlib.file_systems.replication.protocol import Copied, Write, Written
+from distlib.file_systems.replication.protocol import Copied, Producer, Write, Written
 from distlib.mathematics.estimates import Estimate
 from distlib.node import Save, Send
 from distlib.planning import Failures, RepairChain
@@ -133,6 +133,12 @@ class TerseController(rep.Controller):
 def test_writes_can_block_forever_if_the_isr_is_not_retransmitted():
     nodes = rep.cluster(2, **SAFE, controller=TerseController)
     assert explore(nodes, crashes={"b2": 1}, timers=rep.may_suspect("b2"), **LIVENESS).stuck
+
+
+def test_a_broker_that_missed_its_copy_rejoins_although_nothing_is_written():
+    nodes = rep.cluster(2) | {"producer": Producer((), records=())}
+    run = simulate(nodes, seed=1, faults=[Partition(0, 5, groups=({"b1"}, {"b2"}))], until_seconds=10)
+    assert "CaughtUp" in run.sent
 
 
 def test_two_records_can_be_acknowledged_without_retries():

@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 from random import Random
 from typing import Any, TypeAlias
 
-from distlib.node import AnyNode, Effects, Step, World
+from distlib.node import AnyNode, Effects, Save, Step, World
 from distlib.runtimes._claims import is_boolean
 from distlib.runtimes._effects import UNCOUNTED
 from distlib.runtimes.equality import Exactly
@@ -167,7 +167,9 @@ class _RandomMachine(_Machine):
     def survives(self, effects: Effects, cause: int) -> bool:
         # Each run aims its faults at a few shapes of step, and most at the rare ones, such as taking over as leader.
         run = self.play
-        shape = type(run._nodes[self.name]), *dict.fromkeys(type(getattr(each, "message", each)) for each in effects)
+        kinds = dict.fromkeys([type(getattr(each, "message", each)) for each in effects])
+        changes_disk = Save in kinds and any(type(each) is Save and each.value != self.disk[-1] for each in effects)
+        shape = type(run._nodes[self.name]), changes_disk, *kinds
         run.shapes[shape] += 1
         run.exposure = run.is_targeted[shape] / run.shapes[shape]
         if not (run.chance(run.crash_rate * run.exposure) and run.may_crash(self.name)):

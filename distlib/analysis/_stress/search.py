@@ -136,6 +136,8 @@ def _search(setup: Setup, runs: int, seed: int, wanted: list[str], instance: str
         for number in range(runs + 1):
             progress.tell(f"run {number:,} of {runs:,}")
             run = RandomRun(setup, f"{seed} {number}" if number else "without faults")
+            if number % 3 == 2:  # Even a common step then counts as rare the first time, and attracts faults.
+                run.shapes.clear()
             try:
                 if number:
                     _perform(run, is_storm=bool(setup.timing) or number % 4 == 1)

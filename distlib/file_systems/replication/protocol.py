@@ -164,6 +164,8 @@ class Broker(Node):
         return tuple(Send("producer", Written(record)) for record in self.log[:high_watermark])
 
     def on_lead(self, controller, epoch, in_sync, life):  # `life` is an incarnation number
+        if epoch == self.epoch and self.in_sync:  # a reminder: even without writes, others must catch up
+            return self, tuple(Send(other, Copy(epoch, self.log)) for other in self.others if other not in in_sync)
         if epoch <= self.epoch or life != self.incarnation:
             return self, ()  # a stale message
         node = replace(self, epoch=epoch, in_sync=in_sync, joining=EMPTY, acked=Map())

@@ -1,11 +1,16 @@
 """The controls of `chapters/background.ipynb`."""
 
-from tests.controls.mistakes import Swap, Without
+from tests.controls.mistakes import Edit, Swap, Without
 
 CONTROLS = {
     "at-most-once": [
         Swap("CarefulBank", "Bank", breaks="taken once"),
         Without("CarefulBank.on_take: save", breaks="recorded if done"),
         Swap("Customer", "OneShotCustomer", breaks="both acknowledged"),
+    ],
+    "five-customers": [
+        Edit("if request_id in self.book:", "if request_id in self.book[-2:]:", breaks="taken once"),
+        Edit("(Save(book), reply)", "(reply, Save(book))", breaks="recorded if done"),
+        Swap("Customer", "OneShotCustomer", breaks="all acknowledged"),
     ],
 }

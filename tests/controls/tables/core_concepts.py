@@ -3,7 +3,7 @@
 from dataclasses import replace
 
 from distlib.foundations import links
-from tests.controls.mistakes import Edit, Swap, Without
+from tests.controls.mistakes import Edit, Patch, Swap, Without
 
 
 class UnbufferedReceiver(links.Receiver):
@@ -32,5 +32,11 @@ CONTROLS = {
     "reliable-link": [
         Swap("Receiver", UnbufferedReceiver, breaks="once and in order"),
         Swap("Sender", OneShotSender, breaks="all delivered"),
+    ],
+    "long-link": [
+        Patch(
+            links.Receiver.on_packet, "number < len(self.delivered)", "len(self.buffered) > 2", breaks="all delivered"
+        ),
+        Swap("Receiver", UnbufferedReceiver, breaks="once and in order"),
     ],
 }

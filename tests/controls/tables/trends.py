@@ -12,7 +12,7 @@ CONTROLS = {
         Swap("WindowCounter", "Hasty", breaks="nothing dropped"),
     ],
     "five-phones": [
-        Edit("return saved or self, (TICK,)", "return self, (TICK,)", breaks="counts grow"),
+        Edit("return saved or self, (TICK,)", "return self, (TICK,)", breaks="counts are saved"),
         Edit("return max(local, received)", "return local", breaks="converged"),
         Without("MergingPhone.on_timer: save", breaks="counts are saved"),
     ],

@@ -1,7 +1,7 @@
 """The controls of `chapters/caching/fault_tolerance.ipynb`."""
 
-from distlib.caching.fault_tolerance import Cache, LimitingCache
-from tests.controls.mistakes import Edit, Patch, Swap, Without
+from distlib.caching.fault_tolerance import Cache, LimitingCache, Reader
+from tests.controls.mistakes import Patch, Swap, Without
 
 CONTROLS = {
     "limit": [
@@ -17,6 +17,6 @@ CONTROLS = {
         Without("LimitingCache.on_get: set timer", breaks="all served"),
         Patch(LimitingCache.on_get, "page in self.pages or ", "", breaks="hits never wait"),
         # Every lease then goes to a reader that is about to time out.
-        Edit("lease_seconds=1.5", "lease_seconds=1.0", breaks="all served"),
+        Swap("JitteredReader", Reader, breaks="all served", is_rare=True),
     ],
 }

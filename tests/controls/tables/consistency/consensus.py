@@ -40,7 +40,7 @@ CONTROLS = {
         Patch(Server.may_commit, " and place.term == self.term", "", breaks="commits are safe"),
         Patch(Server.may_commit, " if index >= place.index", "", breaks="commits are safe"),
         Patch(Server.may_commit, "self.is_majority(holders) and ", "", breaks="commits are safe"),
-        Patch(Server.on_request, "self.role != LEADER", "False", breaks="commits are safe"),
+        Patch(Server.on_request, "self.role != LEADER", "False", breaks="logs match"),
         Patch(Machine.apply, "last.serial >= request.serial", "last.serial > request.serial", breaks="applied once"),
         # Followers
         Patch(Server.on_append_entries, "min(commit_index, agreed)", "agreed", breaks="commits are safe"),

@@ -6,4 +6,8 @@ CONTROLS = {
     "separation": [
         Edit('"A:W(x,1) B:R(x,0)"', '"A:W(x,1) B:R(x,1)"'),
     ],
+    "convergence": [
+        Edit("max(self.data[key], data[key])", "data[key]", breaks="never older"),
+        Edit("Send(self.peer, node.data)", "Send(self.peer, self.data)", breaks="converged"),
+    ],
 }

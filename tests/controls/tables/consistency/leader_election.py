@@ -49,7 +49,7 @@ CONTROLS = {
     "three-workers": [
         Swap("Worker", leader_election.EagerWorker, breaks="nothing lost"),
         Swap("Worker", ForgetfulWorker, breaks="nothing lost"),
-        Patch(Worker.waits_for, " and token == self.token", "", breaks="nothing lost"),
+        Patch(Worker.waits_for, " and token == self.token", "", breaks="the fence holds"),
         Patch(Lock.on_start, "(self.expiry(),)", "()", breaks="all done"),
         Patch(Worker.on_refused, "self.go_on(token, self.done)", "self, ()", breaks="all done"),
     ],
@@ -62,5 +62,9 @@ CONTROLS = {
             breaks="all follow one leader",
             is_rare=True,
         ),
+    ],
+    "timed-workers": [
+        Edit(" or now >= self.deadline:", ":", breaks="nothing lost"),
+        Edit("(Send(whom, request), retry)", "(Send(whom, request),)", breaks="all done"),
     ],
 }

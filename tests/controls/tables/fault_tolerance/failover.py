@@ -20,7 +20,7 @@ CONTROLS = {
         Without("Customer.on_timer: send write", breaks="served"),
     ],
     "two-clients": [
-        Patch(Database.on_write, "self.role == STANDBY", "False", breaks="on the standby, once"),
+        Patch(Database.on_write, "self.role == STANDBY", "False", breaks="only copies"),
         Patch(Database.on_write, "record in self.log", "False", breaks="on the standby, once"),
     ],
     "healthy-primary": [

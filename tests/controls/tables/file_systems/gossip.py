@@ -2,7 +2,7 @@
 
 from dataclasses import replace
 
-from distlib.file_systems.gossip import LwwRegister, Member, OrSet, Replica
+from distlib.file_systems.gossip import LwwRegister, Member, Monger, OrSet, Replica
 from distlib.file_systems.gossip import mistakes as gossip
 from tests.controls.mistakes import Patch, Swap
 
@@ -42,5 +42,9 @@ CONTROLS = {
         Patch(Member.learn, "status.rank() >", "status.rank() !=", breaks="no stale report"),
         Patch(Member.learn, ".incarnation + 1", ".incarnation", breaks="refuted"),
         Patch(Member.on_timer, 'Status("dead")', 'Status("suspect")', breaks="crashes detected"),
+    ],
+    "rumour": [
+        Patch(Monger.on_reply, 'feedback == "knew"', "feedback", breaks="only waste counts"),
+        Patch(Monger.on_rumour, 'thanks, Choose("peer", self.peers)', "thanks,", breaks="died out"),
     ],
 }

@@ -36,11 +36,11 @@ CONTROLS = {
     "five-brokers": [
         Patch(Broker.on_copied, " or epoch != self.epoch", "", breaks="true counts"),
         Patch(Broker.on_lead, ", acked=Map()", "", breaks="true counts"),
-        Patch(Broker.on_lead, "epoch <= self.epoch", "epoch < self.epoch", breaks="on every member"),
+        Patch(Broker.on_lead, "epoch <= self.epoch or ", "", breaks="epochs never fall"),
+        Patch(Broker.on_lead, "epoch == self.epoch and self.in_sync", "False", breaks="all in sync"),
         Patch(Broker.on_copy, "in_sync=EMPTY, ", "", breaks="on every member"),
         Patch(Controller.on_caught_up, "epoch != self.view.epoch", "False", breaks="on every member"),
         Patch(Controller.on_timer, "*self.announce(), timer", "timer,", breaks="all in sync"),
-        Patch(Broker.on_write, "self, self.replicate()", "self, ()", breaks="all in sync"),
         Patch(Broker.on_timer, "self.report_restart()", "()", breaks="all in sync"),
     ],
     "below-minimum": [
@@ -50,7 +50,7 @@ CONTROLS = {
     "unflushed": [
         Patch(Broker.acknowledge, "min(self", "max(self", breaks="complete candidates"),
         Patch(Broker.acknowledge, "len(self.in_sync) < self.min_in_sync", "False", breaks="complete candidates"),
-        Patch(Controller.change, "self.track_eligible", "False", breaks="complete candidates"),
+        Patch(Controller.change, "self.track_eligible", "False", breaks="a spare candidate"),
         Patch(Broker.on_lead, " or life != self.incarnation", "", breaks="complete candidates"),
     ],
 }
