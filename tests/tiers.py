@@ -19,11 +19,12 @@ GAME = ("designer", "endings", "guarantees", "medals", "phone", "play", "second_
 
 FAMILIES = {
     **{f"tests/book/test_{name}.py": 8 for name in GAME},
+    "tests/book/test_every_page.py::test_the_layout_does_not_shift_while": 3,
     "tests/book/test_kernel.py": 3,
     "tests/controls/test_controls.py::test_a_check_fails": 10,
     **dict.fromkeys(SUGGESTED_CHANGES, 10),
-    "tests/experiments/test_sweep.py::test_a_suggested_fault": 10,
-    "tests/experiments/test_sweep.py::test_an_experiment_agrees": 60,
+    "tests/experiments/test_sweep.py::test_a_suggested_fault": 20,
+    "tests/experiments/test_sweep.py::test_an_experiment_agrees": 120,
     "tests/experiments/test_bets.py": 40,
     "tests/promise/test_released_notebooks.py::test_a_released_notebook_runs": 6,
 }

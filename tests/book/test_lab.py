@@ -118,6 +118,7 @@ def test_a_stored_notebook_shows_its_figures_although_it_is_untrusted(browser, a
     reader.context.close()
 
 
+@pytest.mark.release
 def test_the_board_widget_plays_a_game_and_a_replay_in_the_theme_of_jupyterlab(browser: Browser, address: str) -> None:
     reader = Reader(browser, address, "light", DESK)
     page = reader.page

@@ -207,7 +207,11 @@ FEW_SEEDS = 0, 1, 13, 28
 """Small protocols that, between them, have a liar and reach every comparison."""
 
 
-@pytest.mark.parametrize("seeds", [FEW_SEEDS, pytest.param(range(200), marks=pytest.mark.slow)], ids=["few", "many"])
+@pytest.mark.parametrize(
+    "seeds",
+    [FEW_SEEDS, pytest.param(range(30), marks=pytest.mark.slow), pytest.param(range(200), marks=pytest.mark.release)],
+    ids=["few", "some", "many"],
+)
 def test_all_verbs_agree_on_random_protocols(seeds):
     applied = set()
     for seed in seeds:
