@@ -38,12 +38,13 @@ def build_sidebars_from_titles(builder: Any, env: BuildEnvironment) -> None:
 
 
 def remember_stems(builder: Any) -> None:
-    """Keep the stems of the search index's words, which Sphinx would forget after each page."""
+    """Keep each word's stem and whether to index it, which Sphinx would work out again for every page."""
     load_indexer = builder.load_indexer
 
     def load_with_cache(pages: Any) -> None:
         load_indexer(pages)
         builder.indexer.lang.stem = cache(builder.indexer.lang.stem)
+        builder.indexer.lang.word_filter = cache(builder.indexer.lang.word_filter)
 
     builder.load_indexer = load_with_cache
 
