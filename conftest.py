@@ -6,6 +6,7 @@ import atexit
 import gc
 import os
 import runpy
+import signal
 import sys
 from collections.abc import Generator, Iterator
 from importlib.util import find_spec
@@ -56,6 +57,9 @@ def pytest_configure(config: pytest.Config) -> None:
     """Run the startup file here and in every kernel, and keep each process to one core."""
     # The workers already fill the cores, so OpenBLAS's extra threads would only spin while they wait for each other.
     os.environ.setdefault("OPENBLAS_NUM_THREADS", "1")
+    # A shell's background job ignores Ctrl-C, and would pass that on to the servers that tests stop with it.
+    if signal.getsignal(signal.SIGINT) is signal.SIG_IGN:
+        signal.signal(signal.SIGINT, signal.default_int_handler)
     startup = str(Path(__file__).parent / "tests" / "startup.py")
     runpy.run_path(startup)
     os.environ["PYTHONSTARTUP"] = startup
