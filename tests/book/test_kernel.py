@@ -25,7 +25,7 @@ def draw(size):
 dial(draw, "size", (1, 2), 1, limits=(0, 100))"""
 
 
-@pytest.fixture(params=["chromium", pytest.param("firefox", marks=pytest.mark.release)])
+@pytest.fixture(params=["chromium", "firefox"])
 def either_tab(request):
     if request.param == "chromium":
         return request.getfixturevalue("tab")
