@@ -1,4 +1,4 @@
-"""The levels that the pages ship. Computing them takes minutes, so the tests share those of the book's build."""
+"""The committed levels, which the pages ship. tests/tools/test_bundle_levels.py compares them with the code."""
 
 from functools import lru_cache
 
