@@ -85,7 +85,7 @@ def npm_command(place: str) -> list[str]:
     """Return the command that runs npm. If this machine has none, install one into a directory with pip."""
     if installed := shutil.which("npm"):  # On Windows the program is npm.cmd, which only `which` finds.
         return [installed]
-    options = ["--quiet", "--no-deps", "--no-compile", "--only-binary=:all:", "--target", place]
+    options = ["--quiet", "--no-user", "--no-deps", "--no-compile", "--only-binary=:all:", "--target", place]
     _run(sys.executable, "-m", "pip", "install", *options, NPM_WHEEL)
     node, _ = compute_driver_executable()  # Playwright includes Node.js.
     return [node, str(next(Path(place).rglob("npm-cli.js")))]

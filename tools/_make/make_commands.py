@@ -8,8 +8,10 @@ import subprocess
 import sys
 import tempfile
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from pathlib import Path
+from queue import Empty, Queue
+from threading import Thread
 from typing import IO
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -24,14 +26,27 @@ def say(text: str) -> None:
     print(text.encode(encoding, "replace").decode(encoding), flush=True)
 
 
-def run(*command: object, echo: bool = False, check: bool = True, log: "Path | None" = None) -> int:
-    """Run a command and return its exit status. With `check`, exit with that status if the command fails."""
+def run(
+    *command: object, echo: bool = False, check: bool = True, log: "Path | None" = None, is_server: bool = False
+) -> int:
+    """Run a command and return its exit status. With `check`, exit with that status if the command fails.
+
+    An interruption always exits, unless the command is a server, for which Ctrl-C is the normal way to stop.
+    """
     if echo:
         say(" ".join(shlex.quote(str(word)) for word in command))
-    status = wait_for(start(*command, log=log))
+    status = wait_for(start(*command, log=log, errors=None if is_server else subprocess.PIPE))
+    if not is_server:
+        exit_if_interrupted()
     if check and status:
         sys.exit(status)
     return status
+
+
+def exit_if_interrupted() -> None:
+    """Exit if the latest command was interrupted, because its work may be unfinished even if it reported success."""
+    if interruptions:
+        sys.exit(128 + interruptions[0])
 
 
 @contextmanager
@@ -43,19 +58,26 @@ def alongside(*command: object, log: "Path | None" = None) -> "Iterator[None]":
     with tempfile.TemporaryFile() as held, start(*command, log=log, errors=held if log else None) as process:
         try:
             yield
+        except KeyboardInterrupt:
+            process.terminate()
+            raise
         except SystemExit:
             if interruptions:
                 process.terminate()
             raise
         status = wait_for(process)
+        if log:
+            exit_if_interrupted()
         held.seek(0)
-        for line in [] if interruptions else held.read().decode(errors="replace").splitlines():
+        for line in held.read().decode(errors="replace").splitlines():
             print(line, file=sys.stderr, flush=True)
     if status:
         sys.exit(status)
 
 
-def start(*command: object, log: "Path | None" = None, errors: "IO[bytes] | None" = None) -> "subprocess.Popen[bytes]":
+def start(
+    *command: object, log: "Path | None" = None, errors: "IO[bytes] | int | None" = None
+) -> "subprocess.Popen[bytes]":
     """Start a command, with its standard output in `log`, or exit with an explanation if that is impossible."""
     words = [str(word) for word in command]
     try:
@@ -75,16 +97,45 @@ def wait_for(process: "subprocess.Popen[bytes]") -> int:
         interruptions.append(signal.SIGTERM)
         process.terminate()
 
-    interruptions.clear()
-    previous = signal.signal(signal.SIGTERM, terminate)
-    while process.returncode is None:
+    def note(*_: object) -> None:
         # The command receives Ctrl-C too, and decides for itself whether to stop. JupyterLab asks first.
-        try:
-            process.wait()
-        except KeyboardInterrupt:
-            interruptions.append(signal.SIGINT)
-    signal.signal(signal.SIGTERM, previous)
-    return process.returncode
+        interruptions.append(signal.SIGINT)
+
+    interruptions.clear()
+    on_terminate, on_interrupt = signal.signal(signal.SIGTERM, terminate), signal.getsignal(signal.SIGINT)
+    if on_interrupt is not signal.SIG_IGN:  # A shell's background job ignores Ctrl-C.
+        signal.signal(signal.SIGINT, note)
+    try:
+        for output in errors_of(process):
+            if not interruptions:  # What follows Ctrl-C is a traceback.
+                sys.stderr.buffer.write(output)
+                sys.stderr.flush()
+        return process.wait()
+    finally:
+        signal.signal(signal.SIGTERM, on_terminate)
+        signal.signal(signal.SIGINT, on_interrupt)
+
+
+def errors_of(process: "subprocess.Popen[bytes]") -> "Iterator[bytes]":
+    """Yield a command's standard error as it arrives, if that is a pipe."""
+    if process.stderr is None:
+        return
+    arrived: Queue[bytes] = Queue()
+
+    def read(pipe: "IO[bytes]") -> None:
+        with pipe:
+            for output in iter(lambda: os.read(pipe.fileno(), 65536), b""):
+                arrived.put(output)
+        arrived.put(b"")
+
+    # A process that outlives the command may keep the pipe open, so only a thread can afford to wait for its end.
+    Thread(target=read, args=[process.stderr], daemon=True).start()
+    has_ended = False
+    while not has_ended:
+        has_ended = process.poll() is not None
+        with suppress(Empty):
+            yield from iter(lambda: arrived.get(timeout=1), b"")
+            return
 
 
 def remove(path: Path) -> None:
