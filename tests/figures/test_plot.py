@@ -139,3 +139,28 @@ def test_chinese_labels_are_drawn_without_warnings():
     with taken() as shown, plot("时间", "请求数", "负载。") as axes:
         axes.plot([0, 1], [0, 1], label="预测")
     assert ">预测</text>" in shown[0].html
+
+
+def looks(lines):
+    return [(line.get_linestyle(), line.get_marker().replace("None", "")) for line in lines]
+
+
+@pytest.mark.parametrize(("style", "count"), [("-", 2), ("-", 20), ("o", 5), ("o-", 6)])
+@pytest.mark.parametrize("has_own_legend", [False, True])
+def test_labelled_lines_and_their_legend_differ_without_colour(style, count, has_own_legend):
+    with taken(), plot("x", "y", "Lines.") as axes:
+        for number in range(count):
+            axes.plot([0, 1], [0, -number], style, label=f"line {number}")
+        if has_own_legend:
+            axes.legend()
+    assert len(set(looks(axes.lines))) == count
+    assert looks(axes.get_legend().get_lines()) == looks(axes.lines)
+    assert all((line.get_linestyle() == "None") == (style == "o") for line in axes.lines)
+
+
+def test_the_line_that_a_caption_calls_dashed_stays_the_only_one():
+    with taken(), plot("x", "y", "The dashed line is the target.") as axes:
+        axes.plot([0, 1], label="one")
+        axes.plot([0, 2], label="two")
+        axes.axhline(1, linestyle="--")
+    assert [line.get_linestyle() for line in axes.lines] == ["-", ":", "--"]
