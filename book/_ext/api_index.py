@@ -29,7 +29,10 @@ MAIN_PAGE: Final[dict[str, Names]] = {
         "distlib.runtimes.manual_run": ["Play", "Choice"],
     },
     "analysing": {"distlib": ["shorten", "leave_out", "explain", "claim"]},
-    "drawing": {"distlib": ["spacetime", "board", "operations", "plot", "dial", "dials", "Dial", "source"]},
+    "drawing": {
+        "distlib": ["spacetime", "board", "operations", "plot", "dial", "dials", "Dial", "source"],
+        "distlib.figures.shapes": ["ring", "graph", "rows"],
+    },
     "nodes": {
         "distlib.node": ["Node", "Message", "message", "Map", "World"],
         "distlib.client": ["Client", "Request", "Answer"],

@@ -3,6 +3,7 @@
 - :mod:`~distlib.figures.spacetime`: space-time diagrams of a run's messages and events.
 - :mod:`~distlib.figures.plot`: matplotlib plots in the page's colours.
 - :mod:`~distlib.figures.histories`: client histories, with the evidence for a linearizability verdict.
+- :mod:`~distlib.figures.shapes`: rings, small graphs and rows of boxes.
 - :mod:`~distlib.figures.interactive`: sliders for any of these, both in Jupyter and in a static page.
 - :mod:`~distlib.figures.table`: tables with coloured cells.
 - :mod:`~distlib.figures.figure`: the base classes, and the HTML that surrounds a drawing.
