@@ -48,7 +48,7 @@ _PHONE_EMS = 22
 _UNTRANSLATED = "〔未翻译〕"
 """Follows English text in a Chinese page; see `tools/translation/marks.py`."""
 READ = re.compile(
-    r"""<pre>(?P<printed>[^<]*)</pre>
+    r"""<pre>(?P<printed>[^<]*)</pre> | <desc\b[^>]*>(?P<description>[^<]+)</desc>
     | <figcaption>(?P<caption>.*?)</figcaption> | <script\ type="application/json">(?P<data>.*?)</script>
     | <(?:script|style)\b.*?</(?:script|style)> | (?<=>)\s*(?P<text>[^<>\s][^<>]*?)\s*(?=<)
     | \ (?:aria-label|aria-valuetext|data-longest)="(?P<name>[^"]+)" """,
@@ -215,6 +215,8 @@ def in_html(markup: str, say: Say, lanes: Sequence[float] = ()) -> str:
             new = re.sub(r'("(?:[^"\\]|\\.)*")(:?)', in_data, words)
         elif kind == "printed":
             new = escape(in_lines(unescape(words), say), quote=False)
+        elif kind == "description":
+            new = "\n".join(map(told, words.split("\n")))
         elif kind == "caption":  # translated as a whole, with code in backticks
             new = re.sub("`([^`]+)`", r"<code>\1</code>", told(re.sub("</?code>", "`", words)))
         else:
@@ -229,7 +231,7 @@ def in_html(markup: str, say: Say, lanes: Sequence[float] = ()) -> str:
         elif text.startswith("<"):
             new = in_html(text, say, lanes)
         else:
-            new = say(text) or text
+            new = "\n".join(line and (say(line) or line) for line in text.split("\n"))
         return json.dumps(new, ensure_ascii=False).replace("</", r"<\/") + found[2]
 
     markup = READ.sub(piece, LEGEND.sub(legend, BESIDE.sub(beside, _PARAGRAPH.sub(paragraph, markup))))

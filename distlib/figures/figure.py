@@ -117,7 +117,8 @@ class Figure(Shown):
         """Write the drawing to an ``.svg`` file, or the whole figure to an ``.html`` file, and return the path."""
         path = Path(path)
         if path.suffix == ".svg":
-            style = f"<title>{escape(self.caption)}</title><desc>{escape(self.alt)}</desc><style>{stylesheet()}</style>"
+            description = _described(self.drawing, self.alt)
+            style = f"<title>{escape(self.caption)}</title><desc>{description}</desc><style>{stylesheet()}</style>"
             width, height = number(self.drawing.width), number(self.drawing.height)
             size = f'class="ds-figure" style="margin:0" width="{width}" height="{height}"'
             paper = '<rect width="100%" height="100%" fill="#fff"/>'  # A standalone SVG has no background of its own.
@@ -168,13 +169,18 @@ def scroll_box(drawing: Drawing, identifier: str, alt: str) -> str:
     )
     words = (
         f'<title id="{identifier}-title">{escape(drawing.kind)}</title>'
-        f'<desc id="{identifier}-desc">{escape(alt)}</desc>'
+        f'<desc id="{identifier}-desc">{_described(drawing, alt)}</desc>'
     )
     label = escape(f"{drawing.kind}, scrolls sideways where it is wider than the page")
     return (
         f'<div class="ds-scroll" role="group" tabindex="0" aria-label="{label}">'
         f"{drawing.markup(words, extra=described)}</div>"
     )
+
+
+def _described(drawing: Drawing, alt: str) -> str:
+    """Return the markup of a whole text alternative: the summary, and then the drawing's own description."""
+    return escape(f"{alt}\n{drawing.description}".strip())
 
 
 def narrowest(drawing: Drawing) -> float:

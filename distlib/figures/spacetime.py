@@ -14,12 +14,12 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from itertools import pairwise
 from typing import Any
 
 from distlib import _hooks
-from distlib.figures import svg
+from distlib.figures import _spacetime_words, svg
 from distlib.figures.figure import Figure
 from distlib.figures.labels import Box, Label, Place, place
 from distlib.figures.spacetime_filter import Arrow, Band, _trigger, arrows, bands, in_words, labels, marks, who_matters
@@ -76,7 +76,8 @@ def spacetime(
     node_label : callable
         Takes a node and returns the text beside its lane. By default it calls :meth:`~distlib.node.Node.label`.
     alt : str or None
-        A description for readers who can't see the diagram. By default it gives the nodes' final states.
+        A summary for readers who can't see the diagram. By default it gives the nodes' final states. A screen reader
+        goes on to read the drawn events in order.
     width : float
         The width in pixels. The default fits a phone and has room for three or four lanes.
     identifier : str or None
@@ -114,10 +115,11 @@ def spacetime(
         raise ValueError(f"`names` must be chosen from {list(trace.names)}, got {list(shown)}")
     told = arrows(trace, shown, start, end)
     if len(told) > MOST_ARROWS:
-        enough = told[MOST_ARROWS // 2].end.time_seconds
+        late = sorted(arrow.end.time_seconds for arrow in told)[-MOST_ARROWS // 2]  # a counterexample fails at its end
+        interval = f"start_seconds={late:.10g}" + ("" if end_seconds is None else f", end_seconds={end:.10g}")
         raise ValueError(
             f"`run` has {len(told)} messages to draw, but a diagram has room for {MOST_ARROWS}. Choose an interval, "
-            f"such as start_seconds={start:g}, end_seconds={enough:.4g}"
+            f"such as the last part, with {interval}"
         )
     marked = marks(trace, shown)
     is_whole = names is None and start_seconds is None and end_seconds is None
@@ -160,6 +162,13 @@ def spacetime(
             break
     _, drawing = min(tries, key=lambda found: FAULT * found[0] + found[1].height)
     alt = alt or in_words(trace, shown, lasting, end) + _cycle_in_words(trace)
+    sentences = [
+        *_spacetime_words.of_arrows(trace, told, said),
+        *_spacetime_words.of_marks([mark for mark in marked if mark.number in drawn]),
+        *_spacetime_words.of_bands(lasting, start),
+        *_spacetime_words.of_partitions(walls, shown, start),
+    ]
+    drawing = replace(drawing, description=_spacetime_words.in_order(sentences, end))
     return Figure(drawing, alt=alt, caption=caption, identifier=identifier)
 
 

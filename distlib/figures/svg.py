@@ -41,7 +41,8 @@ class Drawing:
     """A picture, given by the size of its view box in CSS pixels and its SVG elements in painting order.
 
     `kind` is the name that a screen reader announces, such as "Line plot". `text_pixels` is the size of its smallest
-    text; a page never scales the drawing down so far that this falls below 11 pixels.
+    text; a page never scales the drawing down so far that this falls below 11 pixels. `description` tells what is
+    drawn, with one sentence on each line, and a screen reader reads it after the figure's summary.
     """
 
     width: float
@@ -49,6 +50,7 @@ class Drawing:
     elements: tuple[str, ...]
     kind: str = "Figure"
     text_pixels: float = 12.0
+    description: str = ""
 
     def __post_init__(self) -> None:
         for name, value in (("width", self.width), ("height", self.height), ("text_pixels", self.text_pixels)):

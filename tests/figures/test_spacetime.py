@@ -136,12 +136,13 @@ def test_the_caller_can_override_the_labels() -> None:
     assert figure.alt == "Otherwise."
 
 
-def test_a_run_that_is_too_long_to_draw_suggests_an_interval_that_fits() -> None:
+def test_a_run_that_is_too_long_to_draw_suggests_its_end() -> None:
     run = tpc.run(tpc.banks(3, 20), until=1)
     with pytest.raises(ValueError, match=r"a diagram has room for 40\. Choose an interval") as refused:
         spacetime(run, "Everything.")
     window = {name: float(value) for name, value in re.findall(r"(\w+_seconds)=([\d.]+)", str(refused.value))}
     assert spacetime(run, "A part.", **window)
+    assert window.keys() == {"start_seconds"}
 
 
 @pytest.mark.parametrize(
