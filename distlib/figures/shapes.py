@@ -21,7 +21,7 @@ from typing import Any, TypeVar
 
 from distlib.figures import svg
 from distlib.figures.figure import Figure
-from distlib.figures.labels import CROSSED_LINE_COST, Box, Label, Place, place
+from distlib.figures.labels import Box
 from distlib.figures.svg import Drawing, Point, text_width
 
 __all__ = ["graph", "ring", "rows"]
@@ -103,7 +103,9 @@ def ring(
     for position, label in _at_most(100, (keys or {}).items(), "keys"):
         text, tone = _read_label(label)
         canvas.mark(_on_ring(turn(position), _RADIUS - 12), tone)
-        canvas.write(text, tone, [_on_ring(turn(position), _RADIUS - depth) for depth in range(28, 90, 6)])
+        depths = range(26, 40 + round(text_width(text) / 2), 4)
+        centres = [_on_ring(turn(position) + aside, _RADIUS - depth) for aside in (0, 0.02, -0.02) for depth in depths]
+        canvas.labels.append((text, tone, centres, ()))
     for start, end, *label in _at_most(40, arrows, "arrows"):
         if start == end:
             raise ValueError(f"an arrow must join two different positions, got {start} twice")
@@ -247,8 +249,8 @@ class _Canvas:
         self.front: list[str] = []
         self.taken: list[Box] = []
         self.ends: list[Box] = []
-        self.lines: list[tuple[Point, Point]] = []
-        self.labels: list[Label] = []
+        self.lines: list[Sequence[Point]] = []
+        self.labels: list[tuple[str, str, Sequence[Point], Sequence[Point]]] = []
 
     def text(self, box: Box, text: str, css: str = "") -> None:
         """Write some lines in the middle of a box."""
@@ -260,7 +262,7 @@ class _Canvas:
     def box(self, box: Box, label: Any, corner: float) -> None:
         """Draw a label in a box."""
         text, tone = _read_label(label)
-        self._require_room(box, text)
+        self._room_for(text, [box])
         self.front.append(_outline(box, tone, corner))
         self.text(box, text)
 
@@ -277,42 +279,46 @@ class _Canvas:
         if has_head:
             parts.append(_arrowhead(points[-4], points[-1]))
         self.back.append(svg.group(parts, f"ds-{tone or 'ink'}"))
-        self.lines += pairwise(corners)
+        self.lines.append(corners)
         self.ends += [_around(points[0], (14, 14)), _around(points[-1], (26, 26))]
         if dist(points[0], points[-1]) < 30:  # A label would hide most of a loop.
             self.ends.append(_around(points[len(points) // 2], (20, 10)))
         aside = text_width(text) / 2 + 8
         along = [points[len(points) * tenths // 10] for tenths in (5, 4, 6, 3, 7)]
         offsets = ((0, 0), (0, -14), (0, 14), (aside, 0), (-aside, 0), (0, -24), (0, 24))
-        self.write(text, tone, [(x + right, y + down) for right, down in offsets for x, y in along], corners)
+        centres = [(x + right, y + down) for right, down in offsets for x, y in along]
+        self.labels.append((text, tone, centres, corners))
 
-    def write(self, text: str, tone: str, centres: Sequence[Point], own_line: Sequence[Point] = ()) -> None:
-        """Add a label that may stand at any of these places, preferably an early one, and may cover its own line."""
-        if not text:
-            return
-        places: list[Place] = []
-        label = Label(text, places, f"ds-halo ds-clear ds-{tone or 'ink'}")
-        for rank, (x, y) in enumerate(centres):
-            box = label.box(Place(x, y))
-            if box.left >= 0 and box.right <= _WIDTH:
-                refund = CROSSED_LINE_COST * sum(box.meets(*piece) for piece in pairwise(own_line))
-                places.append(Place(x, y, rank / 2 - refund))
-        self.labels.append(label)
+    def _has_room(self, box: Box) -> bool:
+        return box.left >= 0 and box.right <= _WIDTH and not any(box.overlap(other) > 4 for other in self.taken)
 
-    def _require_room(self, box: Box | None, text: str) -> Box:
-        if box is None or box.left < 0 or box.right > _WIDTH or any(box.overlap(other) > 4 for other in self.taken):
-            raise ValueError(f"there is no room for the label {text!r}; shorten it, move it, or draw fewer things")
-        return box
+    def _room_for(self, text: str, boxes: Iterable[Box]) -> Box:
+        """Return the first of these boxes that is free."""
+        for box in filter(self._has_room, boxes):
+            return box
+        raise ValueError(f"there is no room for the label {text!r}; shorten it, move it, or draw fewer things")
+
+    def _place(self, text: str, tone: str, centres: Sequence[Point], own_line: Sequence[Point]) -> None:
+        """Write a label at the first of its places where it hides the fewest other lines and ends of lines."""
+
+        def hidden(box: Box) -> int:
+            others = (line for line in self.lines if line is not own_line)
+            crossed = sum(any(box.meets(*piece) for piece in pairwise(line)) for line in others)
+            return crossed + 2 * sum(box.overlap(end) > 0 for end in self.ends)
+
+        boxes = [_around(centre, (text_width(text) + 4, _LINE * len(text.splitlines()))) for centre in centres]
+        self.text(self._room_for(text, sorted(boxes, key=hidden)), text, f"ds-halo ds-clear ds-{tone or 'ink'}")
 
     def finish(self, kind: str, legend: Mapping[str, str] | None, least_height: float = 0) -> Drawing:
         """Place the remaining labels, add the legend, and return the drawing."""
-        for label, at in place(self.labels, marks=[*self.taken, *self.ends], lines=self.lines):
-            self.text(self._require_room(label.box(at) if at else None, label.content), label.content, label.css)
+        for text, tone, centres, own_line in self.labels:
+            if text:
+                self._place(text, tone, centres, own_line)
         heights = [0, least_height, *(y for line in self.lines for _, y in line)]
         heights += [y for box in self.taken for y in (box.top, box.bottom)]
         top, bottom = min(heights) - 4, max(heights) + 8
         for tone, meaning in (legend or {}).items():
-            self._require_room(Box(40, bottom, 40 + text_width(meaning), bottom + _LINE), meaning)
+            self._room_for(meaning, [Box(40, bottom, 40 + text_width(meaning), bottom + _LINE)])
             self.front.append(_outline(Box(8, bottom + 4, 32, bottom + 18), _read_label((meaning, tone))[1], 3))
             self.front.append(svg.text(40, bottom + 15, meaning, "ds-soft"))
             bottom += 23

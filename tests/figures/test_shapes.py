@@ -106,3 +106,9 @@ def test_a_dial_can_grow_a_structure_from_nothing():
 def test_an_unreadable_picture_is_refused_with_its_cause(draw, cause):
     with pytest.raises(ValueError, match=re.escape(cause)):
         draw()
+
+
+def test_a_key_keeps_its_label_wherever_it_lies_among_the_arrows():
+    for key in range(64):
+        figure = ring({4: "a", 41: "b", 47: "c"}, size=64, keys={key: "the key"}, arrows=[(4, 41), (41, 47)], **WORDS)
+        assert_legible(figure, ["a", "b", "c", "the key"])
