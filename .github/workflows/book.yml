@@ -23,9 +23,11 @@ jobs:
       - uses: actions/setup-python@v7
         with:
           python-version: "3.12"
-          cache: pip
       - name: Run the tests and the notebooks with pytest --nbval
         run: python make.py test
+      - name: Test the pages, the tools, the grader and the promises of earlier releases
+        if: ${{ !cancelled() }}
+        run: python make.py maintainer-test
       - name: Run the linters and the type checker
         if: ${{ !cancelled() && runner.os == 'Linux' }}
         run: python make.py check
@@ -42,7 +44,6 @@ jobs:
       - uses: actions/setup-python@v7
         with:
           python-version: "3.12"
-          cache: pip
       - name: Link the chapters to this repository, unless _config.yml names another
         run: |
           address="$GITHUB_SERVER_URL/$GITHUB_REPOSITORY/tree/$GITHUB_REF_NAME"

@@ -1,4 +1,4 @@
-# Once a week, run the checks that only a release needs. In a public repository, GitHub disables a scheduled workflow
+# Once a week, run the tests that are too slow for a push. In a public repository, GitHub disables a scheduled workflow
 # after 60 days without activity, so this one must stay separate from the workflow that publishes.
 name: Release checks
 
@@ -13,7 +13,7 @@ permissions:
 jobs:
   release-test:
     runs-on: ubuntu-latest
-    timeout-minutes: 150
+    timeout-minutes: 240
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-python@v7
@@ -22,6 +22,5 @@ jobs:
           python-version: |
             3.14
             3.12
-          cache: pip
-      - run: sudo apt-get update && sudo apt-get install -y --no-install-recommends nginx
-      - run: python make.py release-test
+      - run: sudo apt-get update && sudo apt-get install -y --no-install-recommends nginx fonts-dejavu-core fonts-wqy-microhei
+      - run: python make.py --keep-going test-all browser-test release-test
