@@ -5,6 +5,7 @@ between two printable values, that bit decides which one is printed. We therefor
 
 - Words, markup and integers must be equal.
 - A number with a decimal point may differ by one in its last digit, provided that this is at most 1 % of its value.
+  Just below 1 or 100, it must also be at most 1 % of the remainder, because 99.98 % is twice the downtime of 99.99 %.
 - A coordinate may differ by one in its last digit, which is a tenth of a pixel. Paths are converted to absolute
   coordinates first, because rounding errors in relative steps would accumulate.
 - The frames of a dial are compared individually, even though the page stores their common parts only once.
@@ -146,4 +147,6 @@ def _is_near(old: str, new: str, is_drawn: bool) -> bool:
         return distance == 0
     last_digit = min(Decimal(1).scaleb(int(number.as_tuple().exponent)) for number in (before, after))
     share = distance / max(abs(before), abs(after), last_digit)
-    return share <= NOISE or (distance <= last_digit and (is_drawn or share <= LARGEST_SHARE))
+    remainders = [whole - min(before, after) for whole in (1, 100) if max(before, after) <= whole]
+    is_small = share <= LARGEST_SHARE and all(distance <= LARGEST_SHARE * remainder for remainder in remainders)
+    return share <= NOISE or (distance <= last_digit and (is_drawn or is_small))

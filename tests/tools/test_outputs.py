@@ -36,6 +36,8 @@ def shown(content: Any, kind: str = "text/html") -> list[dict[str, Any]]:
         ("a mean of 12.3 ms", "a mean of 12.4 ms"),
         ("9.99 of 1,000.0", "10.0 of 999.9"),
         ("-0.0", "0.0"),
+        ("99.9712 % and 0.812", "99.9713 % and 0.813"),
+        ("1.0 and 100.1", "0.9999999999999999 and 100.2"),
         ("0.30000000000000004 and 0.7", "0.3 and 0.7000000000000001"),
     ],
 )
@@ -49,6 +51,9 @@ def test_a_number_may_be_rounded_the_other_way(old: str, new: str) -> None:
         ("a mean of 12.3 ms", "a mean of 12.5 ms"),
         ("a mean of 12.3 ms", "a mean of 12.3 s"),
         ("a share of 0.3", "a share of 0.4"),
+        ("up 99.99 %", "up 99.98 %"),
+        ("up 99.9%", "up 100.0%"),
+        ("an availability of 0.9999", "an availability of 0.9998"),
         ("1,204 states", "1,205 states"),
         ("0.123456789", "0.123466789"),
         ("one\ntwo", "one"),
