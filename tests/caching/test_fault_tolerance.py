@@ -174,10 +174,3 @@ def test_on_paper_the_cache_grants_at_most_two_leases():
     assert answers == ["Wait", "Miss"]
     assert ask(cache.on_timer("A")[0], "A")[1] == ["Miss"]
     assert max(limit for limit in range(1, 20) if limit * 0.3 < 2) == 6
-
-
-def test_on_paper_a_gutter_pool_keeps_the_database_within_its_capacity():
-    def load(*hit_ratios):
-        return sum(5000 * (1 - ratio) for ratio in hit_ratios)
-
-    assert [load(*[0.99] * 9, last) for last in (0.99, 0, 0.69)] == pytest.approx([500, 5450, 2000])

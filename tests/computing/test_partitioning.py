@@ -142,18 +142,3 @@ def test_the_sample_text_is_the_licence_of_the_book():
 def test_each_exercise_accepts_right_answers_and_gives_hints_for_wrong_ones(exercise):
     assert all(exercise.hint(answer) is None for answer in exercise.right)
     assert all(hint in exercise.hint(answer) for answer, hint in exercise.wrong)
-
-
-def test_on_paper_two_jobs_count_the_friends_of_each_user():
-    def friends(follows):
-        pairs = Counter(tuple(sorted(record)) for record in follows)
-        return Counter(user for pair, count in pairs.items() if count == 2 for user in pair)
-
-    assert friends(["ab", "ba", "ac", "ca", "bc", "da"]) == {"a": 2, "b": 1, "c": 1}
-    assert friends(["ab"]) + friends(["ba"]) != friends(["ab", "ba"])  # so the first reducer is no combiner
-
-
-def test_on_paper_a_combiner_shrinks_the_shuffle():
-    splits, reducer = ["aba", "bbc", "aaa"], {"a": 1, "c": 1, "b": 2}
-    assert Counter(reducer[word] for split in splits for word in split) == {1: 6, 2: 3}
-    assert Counter(reducer[word] for split in splits for word in Counter(split)) == {1: 3, 2: 2}

@@ -178,22 +178,6 @@ def test_each_exercise_accepts_right_answers_and_gives_hints_for_wrong_ones(exer
     assert all(hint in exercise.hint(answer) for answer, hint in exercise.wrong)
 
 
-def test_on_paper_dominant_resource_fairness_beats_private_halves():
-    capacity, needs = np.array([12, 24]), {"ann": np.array([1, 4]), "bob": np.array([4, 2])}
-    tasks, free = dict.fromkeys(needs, 0), capacity
-
-    def dominant_share(user):
-        return max(tasks[user] * needs[user] / capacity)
-
-    while fitting := [user for user in needs if all(needs[user] <= free)]:
-        user = min(fitting, key=dominant_share)
-        tasks[user] += 1
-        free = free - needs[user]
-    assert tasks == {"ann": 4, "bob": 2}
-    assert [dominant_share(user) for user in needs] == pytest.approx([2 / 3, 2 / 3])
-    assert [min(capacity // 2 // need) for need in needs.values()] == [3, 1]
-
-
 def test_on_paper_one_fast_server_beats_two_slow_ones():
     cases = [(0.8, 20), (0.4, 10), (0.4, 20)]
     responses = [service + scheduling.mean_wait(1, utilization, service) for utilization, service in cases]

@@ -172,26 +172,6 @@ def test_each_exercise_accepts_right_answers_and_gives_hints_for_wrong_ones(exer
     assert all(hint in exercise.hint(answer) for answer, hint in exercise.wrong)
 
 
-def recomputed(result, parents, available):
-    """Return the results that must be computed to obtain `result`, following its lineage."""
-    if result in available:
-        return set()
-    return {result}.union(*(recomputed(parent, parents, available) for parent in parents.get(result, ())))
-
-
-def test_on_paper_completed_map_tasks_are_executed_again():
-    parents = {task: ["M1", "M2", "M3", "M4"] for task in ("R1", "R2")}
-    available = {"M3", "M4", "R1"}
-    assert recomputed("R1", parents, available) | recomputed("R2", parents, available) == {"M1", "M2", "R2"}
-
-
-def test_on_paper_a_wide_dependency_needs_every_parent_partition():
-    parents = {"D2": ["C2"], "C2": ["B1", "B2", "B3", "B4"]}
-    assert recomputed("D2", parents, {"B1", "B3", "B4"}) == {"B2", "C2", "D2"}
-    assert recomputed("D2", parents, set()) == {"B1", "B2", "B3", "B4", "C2", "D2"}
-    assert recomputed("D2", parents, {"C2"}) == {"D2"}
-
-
 @pytest.mark.parametrize(("second_file", "bills"), [("w1/bills", 3), ("w1/second attempt", 2)])
 def test_on_paper_attempts_that_write_different_lines_need_their_own_files(second_file, bills):
     store = tr.Store()

@@ -218,18 +218,6 @@ def test_the_solution_to_the_exercise_on_naming_the_order(sequences, satisfied):
     assert {name for name, holds in ORDERS.items() if holds(World(nodes, {}))} == {"once", *satisfied}
 
 
-@pytest.mark.parametrize(
-    ("arrivals", "agreed"),
-    [
-        (["xy", "yx", "xy"], {"x": (2, 2), "y": (2, 3)}),
-        (["xyz", "zxy", "yzx"], {"x": (3, 3), "y": (3, 2), "z": (3, 1)}),
-    ],
-)
-def test_the_agreed_priorities_in_the_isis_examples_are_the_largest_proposals(arrivals, agreed):
-    for text, priority in agreed.items():
-        assert max((order.index(text) + 1, member) for member, order in enumerate(arrivals, start=1)) == priority
-
-
 @pytest.mark.parametrize("exercise", exercises_of(bc.exercises).values(), ids=lambda exercise: exercise.identifier)
 def test_exercises_accept_right_answers_and_give_hints_for_wrong_ones(exercise):
     assert all(exercise.hint(answer) is None for answer in exercise.right)

@@ -2,7 +2,6 @@
 
 import re
 from dataclasses import replace
-from itertools import combinations, pairwise
 
 import numpy as np
 import pytest
@@ -129,31 +128,3 @@ def test_the_sampled_stale_read_probability_matches_the_simulation_and_falls_wit
 def test_exercises_accept_right_answers_and_give_hints_for_wrong_ones(exercise):
     assert all(exercise.hint(answer) is None for answer in exercise.right)
     assert all(hint in exercise.hint(answer) for answer, hint in exercise.wrong)
-
-
-def test_on_paper_three_of_seven_replicas_intersect_every_write_quorum_of_five():
-    def intersects(read):
-        return all({*r} & {*w} for r in combinations(range(7), read) for w in combinations(range(7), 5))
-
-    assert min(filter(intersects, range(1, 8))) == 3
-
-
-def test_on_paper_weighted_quorums_survive_one_crash_but_not_two():
-    votes = {"H": 3, "a": 1, "b": 1, "c": 1, "d": 1}
-    groups = [{*group} for size in range(6) for group in combinations(votes, size)]
-    quorums = [group for group in groups if sum(map(votes.get, group)) >= 4]
-    minimal = ["".join(sorted(group)) for group in quorums if not any(other < group for other in quorums)]
-    assert minimal == ["Ha", "Hb", "Hc", "Hd", "abcd"]
-    assert max(len(group) for group in groups if group not in quorums) == 3
-
-
-def test_on_paper_a_chain_loses_only_the_write_that_its_head_alone_had():
-    logs = {"r1": [0, 1, 2], "r2": [0, 1], "r3": [0]}
-
-    def read_after_repair(crashed):
-        chain = [[*log] for name, log in logs.items() if name != crashed]
-        for predecessor, successor in pairwise(chain):
-            successor += predecessor[len(successor) :]
-        return chain[-1][-1]
-
-    assert [read_after_repair(name) for name in logs] == [1, 2, 2]

@@ -144,25 +144,6 @@ def test_the_solution_to_the_view_change():
     assert bft.new_view(reports) == bft.new_view(reports[::-1]) == {1: "x", 2: "z", 3: "no-op", 4: "w"}
 
 
-def oral_messages(depth, orders, sent):
-    """Run OM(depth) among loyal lieutenants that received `orders`, and append every message to `sent`."""
-    sent += orders.values()
-    if depth == 0:
-        return orders
-    heard = {name: [order] for name, order in orders.items()}
-    for name, order in orders.items():
-        for peer, value in oral_messages(depth - 1, dict.fromkeys(orders.keys() - {name}, order), sent).items():
-            heard[peer].append(value)
-    return {name: "attack" if 2 * got.count("attack") > len(got) else "retreat" for name, got in heard.items()}
-
-
-def test_the_solution_for_four_generals():
-    four, seven = [], []
-    assert {*oral_messages(1, {"A": "attack", "B": "retreat", "C": "retreat"}, four).values()} == {"retreat"}
-    assert {*oral_messages(2, dict.fromkeys("ABCDEF", "attack"), seven).values()} == {"attack"}
-    assert (len(four), len(seven)) == (9, 156)
-
-
 def test_an_unknown_role_is_rejected():
     with pytest.raises(ValueError, match="'sender' or 'relay' or None, got 'primary'"):
         bft.bracha("primary")

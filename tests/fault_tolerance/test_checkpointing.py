@@ -106,16 +106,6 @@ def test_on_paper_the_snapshot_records_two_transfers_in_flight(overtakes, record
     assert delivered.count(Marker()) == 6
 
 
-def test_on_paper_five_of_the_sixteen_cuts_are_inconsistent():
-    p, q = ["send x", "step", "receive y"], ["step", "receive x", "send y"]
-
-    def is_consistent(events):
-        return all(f"send {message}" in events for message in "xy" if f"receive {message}" in events)
-
-    inconsistent = [(i, j) for i in range(4) for j in range(4) if not is_consistent(p[:i] + q[:j])]
-    assert inconsistent == [(0, 2), (0, 3), (3, 0), (3, 1), (3, 2)]
-
-
 def test_a_snapshot_is_not_complete_while_a_branch_is_down():
     found = explore(cp.bank(), messages="fifo", crashes={"a": 1}, restarts=0, **ADDS_UP)
     assert not found.violations

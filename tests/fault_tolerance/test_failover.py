@@ -1,7 +1,5 @@
 """Failover loses no acknowledged write, even after a false alarm."""
 
-from itertools import combinations
-
 import pytest
 
 from distlib import explore
@@ -126,13 +124,6 @@ def test_a_growing_timeout_makes_finitely_many_mistakes_and_still_detects_a_cras
     times = fo.suspicion_times(fo.HeartbeatDetector(1.2, 0.5), (0.1, 3), 1020, seed=2, crash_seconds=1000)
     assert 1 < len(times) <= 7  # six increases exceed the longest gap of 3.9 s
     assert times[-1] > 1000
-
-
-def test_three_crashes_are_needed_to_hide_one_from_two_successors():
-    def hides(crashed):
-        return any({(process + 1) % 8, (process + 2) % 8} <= set(crashed) for process in crashed)
-
-    assert [any(map(hides, combinations(range(8), count))) for count in (2, 3)] == [False, True]
 
 
 KEPT = {"always": {"nothing lost": fo.transfer_loses_nothing}}

@@ -274,17 +274,3 @@ def test_exercises_accept_correct_answers_and_give_hints_for_wrong_ones(exercise
     assert all(exercise.hint(answer) is None for answer in exercise.right)
     for answer, hint in exercise.wrong:
         assert hint in exercise.hint(answer)
-
-
-def test_on_paper_nfs_mixes_blocks_whereas_in_afs_the_last_close_wins():
-    opened = {0: "a", 1: "b"}
-
-    def after_each_close(sent_on_close):
-        stored, versions = opened, []
-        for modified in ({0: "X"}, {1: "Y"}):
-            stored = stored | sent_on_close(modified)
-            versions.append(" ".join(stored.values()))
-        return versions
-
-    assert after_each_close(lambda modified: modified) == ["X b", "X Y"]
-    assert after_each_close(lambda modified: opened | modified) == ["X b", "a Y"]

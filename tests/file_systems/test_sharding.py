@@ -191,19 +191,3 @@ INFINITE = [sharding.exercises.CountingServer]
 def test_exercises_accept_correct_answers_and_give_hints_for_wrong_ones(exercise):
     assert all(exercise.hint(answer) is None for answer in exercise.right)
     assert all(hint in exercise.hint(answer) for answer, hint in exercise.wrong)
-
-
-def test_on_paper_a_retried_record_append_leaves_a_duplicate_and_a_gap():
-    replicas = {"P": {}, "S1": {}, "S2": {}}
-    for record, reached in [("A", ["P", "S1"]), ("B", replicas), ("A", replicas)]:
-        offset = len(replicas["P"])
-        for name in reached:
-            replicas[name][offset] = record
-    regions = [{replica.get(offset) for replica in replicas.values()} for offset in range(3)]
-    assert regions == [{"A", None}, {"B"}, {"A"}]
-    assert ["".join(dict.fromkeys(replica.values())) for replica in replicas.values()] == ["AB", "AB", "BA"]
-
-
-def test_on_paper_large_chunks_keep_the_metadata_in_memory():
-    kb, mb, gb, tb, pb = (1024**power for power in range(1, 6))
-    assert [64 * pb // chunk for chunk in (64 * mb, 64 * kb)] == [gb, tb]

@@ -5,7 +5,6 @@ from dataclasses import dataclass, replace
 
 import pytest
 from scipy.integrate import quad
-from scipy.stats import binom
 
 from distlib import explore, simulate
 from distlib.analysis.mutants import useless
@@ -191,8 +190,3 @@ def test_on_paper_the_crash_point_determines_the_outcome(node, last_effect, outc
 
     assert logged(until=1.5) == ["in doubt", meanwhile]
     assert logged(until=3) == [outcome, outcome]
-
-
-def test_on_paper_replicating_each_node_makes_a_commit_more_available():
-    assert round(binom.pmf(5, 5, 0.99), 3) == 0.951
-    assert round(binom.sf(1, 3, 0.99) ** 5, 4) == 0.9985

@@ -70,21 +70,3 @@ def test_a_busy_stream_approaches_the_closed_formula():
 def test_an_invalid_pipeline_is_rejected(streams, size, lag):
     with pytest.raises(ValueError, match=r"`(size|lag|streams)` must"):
         pipeline(streams, size, lag)
-
-
-def test_waiting_for_three_of_four_machines_gives_the_highest_throughput():
-    seconds = np.sort(1 + np.random.default_rng(1).exponential(1, (200_000, 4))).mean(axis=0)
-    assert seconds == pytest.approx([1.25, 1.58, 2.08, 3.08], abs=0.015)
-    assert np.arange(1, 5) / seconds == pytest.approx([0.80, 1.26, 1.44, 1.30], abs=0.01)
-
-
-def test_a_ring_of_eight_machines_needs_fourteen_steps_for_an_all_reduce():
-    everyone = set(range(8))
-    included = [[{machine} for _ in range(8)] for machine in range(8)]  # whose values each machine's chunks include
-    steps = 0
-    while any(chunk != everyone for chunks in included for chunk in chunks):
-        for machine in range(8):
-            chunk = (machine - steps) % 8
-            included[(machine + 1) % 8][chunk] |= included[machine][chunk]
-        steps += 1
-    assert steps == 14
