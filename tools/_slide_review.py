@@ -52,7 +52,7 @@ def faults(deck: Deck) -> list[str]:
     for number, term, use, definition in early_uses(deck):
         if use.block >= definition.block:
             sentence = textwrap.shorten(definition.text, 80)
-            missing.setdefault(term, f"slide {number} uses {term!r} before its definition: {sentence}")
+            missing.setdefault(term, f"slide {number} uses {term!r} before its definition, so also select: {sentence}")
     return [*deck.faults, *missing.values()]
 
 

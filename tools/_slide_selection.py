@@ -85,7 +85,7 @@ def read_deck(notebook: dict[str, Any]) -> Deck:
             try:
                 chosen = select(entry, [piece for piece in pieces if deck.blocks[piece.block].tag not in HEADINGS])
             except LookupError as error:
-                deck.faults.append(f"cell {cell.get('id', number)}: {error}")
+                deck.faults.append(f"cell {cell.get('id', number)}: {error}. Update the cell's metadata `slides`.")
                 continue
             for piece in chosen:
                 heading = deck.blocks[piece.block].heading

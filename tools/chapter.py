@@ -13,7 +13,8 @@ whose new outputs are equivalent to the old ones keeps the old ones (see `tools.
 few numbers differently. With `--check`, the command reports which cells would change and writes nothing.
 
 A chapter of the book is then compared with its last commit. Headings and claims that have lost their anchors get
-redirects in `book/old_anchors.json`, and numbers that have left the outputs but remain in the prose are listed.
+redirects in `book/old_anchors.json`, and numbers that have left the outputs but remain in the prose are listed. So are
+the faults of the chapter's slides.
 """
 
 from __future__ import annotations
@@ -39,6 +40,8 @@ from nbclient.exceptions import CellExecutionError, CellTimeoutError
 from book.checks import collapse, folded_cells
 from distlib._console import tolerate_any_encoding
 from tools._redirects import write_redirects
+from tools._slide_review import faults
+from tools._slide_selection import read_deck
 from tools._stale_numbers import stale_numbers
 from tools.outputs import WIDGET_VIEW, difference
 from tools.stored_figures import stored
@@ -256,7 +259,7 @@ def process(path: Path, *, check: bool, timeout_seconds: int, tell: Tell) -> boo
         earlier = load(_committed(path) or old)
         for anchor, target in write_redirects(CHAPTERS.parent, path.resolve(), earlier).items():
             tell(f"redirected in book/old_anchors.json: {anchor} → {target}")
-        for note in stale_numbers(earlier, notebook):
+        for note in [*stale_numbers(earlier, notebook), *faults(read_deck(notebook))]:
             tell(f"note: {note}")
     return new == old
 

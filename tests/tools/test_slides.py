@@ -45,8 +45,8 @@ def built(body, *cells):
 @pytest.mark.parametrize("chapter", [name for name in lectures() if "/lab_" not in name])
 def test_a_chapters_choice_matches_its_text_and_defines_its_terms(chapter):
     deck = read_deck(read_notebook(chapter))
-    assert faults(deck) == []
-    assert len(deck.slides) > 1
+    assert not faults(deck), "\n".join(faults(deck))
+    assert len(deck.slides) > 1, "choose the slides in the cells' metadata, as tools/slides.py describes"
 
 
 @pytest.mark.parametrize(
