@@ -3,10 +3,11 @@
 from itertools import pairwise
 
 import pytest
+import yaml
 
 import make
 from tests.repository import ROOT
-from tests.tiers import COLLECTED, FAMILIES
+from tests.tiers import COLLECTED, CONTROLS, FAMILIES
 
 TIERS = ("test", "maintainer_test", "test_all", "browser_test", "labs", "release_test")
 MARKERS = ("slow", "browser", "labs", "release")
@@ -64,3 +65,28 @@ def test_make_test_does_not_build_the_book(collected, commands):
 def test_every_family_has_tests(collected):
     empty = [start for start in FAMILIES if not any(item.nodeid.startswith(start) for item in collected)]
     assert not empty, "update these entries in tests/tiers.py"
+
+
+def test_ci_runs_a_case_of_every_sampled_test(collected):
+    sampled = [item for item in collected if item.nodeid.startswith(tuple(FAMILIES))]
+    left_out = {item.function for item in sampled} - {item.function for item in sampled if is_in_ci(item)}
+    assert [test for test in left_out if pytest.mark.release.mark not in getattr(test, "pytestmark", ())] == []
+
+
+def test_ci_runs_a_control_of_every_chapter(collected):
+    chapters = {item: item.callspec.params["chapter"] for item in collected if item.nodeid.startswith(CONTROLS)}
+    assert {chapter for item, chapter in chapters.items() if is_in_ci(item)} == {*chapters.values()}
+
+
+def is_in_ci(item):
+    return not item.get_closest_marker("release")
+
+
+@pytest.mark.parametrize(
+    ("workflow", "tasks"),
+    [("book", {"test", "maintainer-test", "check"}), ("release", {"test-all", "browser-test", "release-test"})],
+)
+def test_the_hosted_workflows_run_every_tier_but_the_labs(workflow, tasks):
+    jobs = yaml.safe_load((ROOT / f".github/workflows/{workflow}.yml").read_bytes())["jobs"]
+    commands = [step.get("run", "") for job in jobs.values() for step in job["steps"]]
+    assert tasks <= {word for command in commands if command.startswith("python make.py") for word in command.split()}

@@ -5,8 +5,11 @@ A test's markers say which command runs it: `slow` is for `make test-all`, `brow
 or by `make maintainer-test` if `FOR_MAINTAINERS` in make.py lists its folder.
 
 This plugin adds markers according to the start of a test's ID, so a new case joins its family without being marked.
+It samples only among the cases of one test, and always keeps at least one. Only a marker in a test's own file can take
+the whole test out of CI.
 """
 
+from collections import defaultdict
 from zlib import crc32
 
 import pytest
@@ -15,20 +18,17 @@ from tests.chapters import CHAPTERS, experiments_path
 from tests.repository import short
 
 SUGGESTED_CHANGES = [short(path) for path in map(experiments_path, CHAPTERS) if path.exists()]
-GAME = ("designer", "endings", "guarantees", "medals", "phone", "play", "second_round", "tableaux")
+CONTROLS = "tests/controls/test_controls.py::test_a_check_fails"
 
 FAMILIES = {
-    **{f"tests/book/test_{name}.py": 8 for name in GAME},
-    "tests/book/test_every_page.py::test_the_layout_does_not_shift_while": 3,
-    "tests/book/test_kernel.py": 3,
-    "tests/controls/test_controls.py::test_a_check_fails": 10,
+    CONTROLS: 10,
     **dict.fromkeys(SUGGESTED_CHANGES, 10),
     "tests/experiments/test_sweep.py::test_a_suggested_fault": 20,
     "tests/experiments/test_sweep.py::test_an_experiment_agrees": 120,
     "tests/experiments/test_bets.py": 40,
     "tests/promise/test_released_notebooks.py::test_a_released_notebook_runs": 6,
 }
-"""The expensive families. CI runs one case in so many, and those marked `always`. A release runs the others."""
+"""The expensive tests. CI runs one in so many of each test's cases, and a release runs the others."""
 
 COLLECTED = pytest.StashKey[list[pytest.Item]]()
 """The session's tests, including those that it deselects."""
@@ -39,12 +39,21 @@ def is_in_sample(name, one_in):
     return crc32(name.encode()) % one_in == 0
 
 
+def group_of(item):
+    """Return a key for the cases of which CI must run at least one: those of a test, or a chapter's controls."""
+    test = item.nodeid.partition("[")[0]
+    return test, item.callspec.params["chapter"] if test.startswith(CONTROLS) else None
+
+
 @pytest.hookimpl(tryfirst=True)
 def pytest_collection_modifyitems(config, items):
     config.stash[COLLECTED] = [*items]
+    groups = defaultdict(list)
     for item in items:
         one_in = next((size for start, size in FAMILIES.items() if item.nodeid.startswith(start)), None)
-        if one_in and not is_in_sample(item.name, one_in) and not item.get_closest_marker("always"):
-            item.add_marker("release")
-        elif one_in and not item.get_closest_marker("browser"):
-            item.add_marker("slow")
+        if one_in and not item.get_closest_marker("release"):
+            groups[group_of(item), one_in].append(item)
+    for (_, one_in), cases in groups.items():
+        sample = [case for case in cases if is_in_sample(case.name, one_in)] or cases[:1]
+        for case in cases:
+            case.add_marker("slow" if case in sample else "release")
