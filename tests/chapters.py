@@ -1,31 +1,60 @@
-"""Select a chapter's tests: `pytest --chapter consistency/voting`, which `make check-chapter` runs in every tier.
+"""Select a chapter's tests: `pytest --chapter consistency/voting`, which `make check-chapter` runs.
 
-A chapter's own files are named after it. In the files that cover the whole book, a test belongs to the chapter that
-one of its parameters names.
+A chapter's own files are named after it. Elsewhere, a test belongs to the chapter that one of its parameters names. A
+test without such a parameter belongs to every chapter that its code mentions, for example through `NOTEBOOKS`.
+With `--prose`, only the files in `FOR_PROSE` are searched.
 """
 
+import json
+import re
+import subprocess
+from functools import cache
 from pathlib import Path
 
 import pytest
 
-from tests.repository import NOTEBOOKS, ROOT
+from tests.mentions import mentions, strings_in
+from tests.repository import NOTEBOOKS, ROOT, code_cells, read, source_of
 
 CHAPTERS = [path.relative_to(ROOT / "chapters").with_suffix("").as_posix() for path in NOTEBOOKS]
 
-FOR_EVERY_CHAPTER = (
+FOR_PROSE = (
     "tests/test_notebooks.py",
-    "tests/test_open_cells.py",
     "tests/test_paper_questions.py",
     "tests/test_chain_of_bets.py",
+    "tests/test_solutions.py",
     "tests/book/test_glossary.py",
+    "tests/book/test_links.py",
     "tests/book/test_reference.py",
+    "tests/game/test_replays.py",
+    "tests/project/test_handout.py",
     "tests/tools/test_bets.py",
+    "tests/tools/test_contents.py",
     "tests/tools/test_lab.py",
+    "tests/tools/test_slides.py",
+)
+"""The files whose tests read the chapters' Markdown."""
+
+FOR_EVERY_CHAPTER = (
+    "tests/book/test_every_page.py",
     "tests/controls/test_controls.py",
     "tests/experiments/test_bets.py",
     "tests/experiments/test_sweep.py",
     "tests/promise/test_released_notebooks.py",
 )
+"""The files of which CI runs only a sample, but `--chapter` selects all the chapter's cases."""
+
+WHOLE_BOOK = (
+    "tests/book/test_extensions.py::test_the_ledger_has_every_claim",
+    "tests/book/test_needs.py::test_released_cells",
+    "tests/book/test_pages.py::test_each_page_marks",
+    "tests/book/test_search.py::test_a_search_for",
+    "tests/project/test_handout.py::test_every_section_to_read",
+    "tests/promise/test_released_cells.py",
+    "tests/promise/test_released_links.py",
+    "tests/tools/test_contents.py::test_the_cover",
+)
+"""The tests that a change to any chapter can break, although they don't mention it, by the start of their IDs."""
 
 ALSO_FOR = {
     "tests/foundations/test_background.py": ["background"],
@@ -84,6 +113,7 @@ def _test_file(chapter):
     return Path(chapter).with_name(f"test_{Path(chapter).name}.py")
 
 
+@cache
 def own_paths(chapter):
     """Return the chapter's notebook, its package for the doctests, and the tests that it has to pass whole."""
     paths = [ROOT / "chapters" / f"{chapter}.ipynb", ROOT / "distlib" / chapter, ROOT / "tests" / _test_file(chapter)]
@@ -91,35 +121,96 @@ def own_paths(chapter):
     return [path for path in [*paths, experiments_path(chapter)] if path.exists()]
 
 
+@cache
+def chapters_in(text):
+    """Return the chapters that a name, a path, a URL or a pattern such as `*.ipynb` refers to."""
+    if text.endswith("*.ipynb"):
+        return {*CHAPTERS}
+    return {text.removesuffix(".ipynb"), *re.findall(r"chapters/([\w/]+)", text)}.intersection(CHAPTERS)
+
+
 def belongs_to(chapter, item):
     """Return whether a collected test is one of the chapter's."""
     if any(map(item.path.is_relative_to, own_paths(chapter))):
         return True
-    names = (chapter, f"chapters/{chapter}", ROOT / "chapters" / f"{chapter}.ipynb")
-    values = item.callspec.params.values() if hasattr(item, "callspec") else ()
-    is_named = any(isinstance(value, str | Path) and value in names for value in values)
-    return is_named and "book" not in item.fixturenames  # That fixture builds the pages.
+    if not isinstance(item, pytest.Function):
+        return False
+    values = [*item.callspec.params.values()] if hasattr(item, "callspec") else []
+    named = strings_in([value for value in values if isinstance(value, str | Path)])
+    if item.get_closest_marker("release") or item.get_closest_marker("labs"):
+        texts = named if item.nodeid.startswith(FOR_EVERY_CHAPTER) else ()
+    elif item.nodeid.startswith(WHOLE_BOOK):
+        return True
+    elif any(chapters_in(text) or text.startswith("book/") for text in strings_in(values)):
+        texts = strings_in(values)
+    else:
+        texts = mentions(item)
+    return any(chapter in chapters_in(text) for text in texts)
+
+
+def code_in(notebook):
+    """Return the parts of a notebook that a change of prose leaves alone."""
+    return [(source_of(cell), cell["outputs"], cell["metadata"] | {"slides": []}) for cell in code_cells(notebook)]
+
+
+def has_new_code(path):
+    """Return whether a notebook's code cells differ from those of the last commit, if git knows the notebook."""
+    try:
+        committed = subprocess.check_output(["git", "show", f"HEAD:./{path.name}"], cwd=path.parent)
+    except (OSError, subprocess.CalledProcessError):
+        return False
+    return code_in(json.loads(committed)) != code_in(read(path))
+
+
+@pytest.fixture
+def is_selected(pytestconfig):
+    """Return a predicate with which a slow test of all the pages skips those that `--chapter` leaves out."""
+    return lambda page: pytestconfig.option.chapter in (None, page)
 
 
 def pytest_addoption(parser):
     parser.addoption("--chapter", metavar="NAME", help="select the tests of one chapter, such as consistency/voting")
+    parser.addoption("--prose", action="store_true", help="with --chapter, select only the tests of its text")
 
 
 def pytest_configure(config):
-    """Collect only the files that can hold the chapter's tests, unless the command line names others."""
+    """Collect the files that can hold the chapter's tests, unless the command line names others."""
+    config.addinivalue_line("markers", "built: reads the built pages; any test with the fixture `book` gets this")
     if config.option.chapter is None:
         return
     chapter = Path(config.option.chapter).as_posix().removeprefix("chapters/").removesuffix(".ipynb")
     if chapter not in CHAPTERS:
         raise pytest.UsageError(f"There is no chapter {chapter!r}. The chapters are: {', '.join(CHAPTERS)}")
     config.option.chapter = chapter
-    if not config.option.file_or_dir:
+    if config.option.prose and has_new_code(ROOT / "chapters" / f"{chapter}.ipynb"):
+        raise pytest.UsageError(
+            "The code cells or their outputs have changed since the last commit, so checking the prose isn't enough. "
+            f"Run  make chapter check-chapter NAME={chapter}"
+        )
+    if config.option.file_or_dir:
+        return
+    if config.option.prose:
+        config.args = [str(ROOT / path) for path in FOR_PROSE]
+    else:
         has_nbval = config.option.nbval or config.option.nbval_lax
         paths = [path for path in own_paths(chapter) if has_nbval or path.suffix != ".ipynb"]
-        config.args = [*map(str, paths), *(str(ROOT / path) for path in FOR_EVERY_CHAPTER)]
+        config.args = [*(str(path) for path in paths if not path.is_relative_to(ROOT / "tests")), str(ROOT / "tests")]
+
+
+def pytest_itemcollected(item):
+    if "book" in getattr(item, "fixturenames", ()):
+        item.add_marker("built")
 
 
 def pytest_collection_modifyitems(config, items):
     if chapter := config.option.chapter:
-        config.hook.pytest_deselected(items=[item for item in items if not belongs_to(chapter, item)])
-        items[:] = [item for item in items if belongs_to(chapter, item)]
+        selected = {item for item in items if belongs_to(chapter, item)}
+        config.hook.pytest_deselected(items=[item for item in items if item not in selected])
+        items[:] = [item for item in items if item in selected]
+
+
+def pytest_terminal_summary(terminalreporter, config):
+    """Add the remedy to nbval's report, which only shows the difference."""
+    failed = [report.nodeid for report in terminalreporter.stats.get("failed", ())]
+    if config.option.chapter and any(".ipynb::" in test for test in failed):
+        terminalreporter.line(f"If the new outputs are right, store them:  make chapter NAME={config.option.chapter}")

@@ -10,13 +10,19 @@ from tests.chapters import (
     ALSO_FOR,
     CHAPTERS,
     FOR_EVERY_CHAPTER,
+    FOR_PROSE,
+    WHOLE_BOOK,
+    chapters_in,
+    code_in,
     controls_path,
     expected_path,
     experiments_path,
     own_paths,
 )
+from tests.mentions import mentioned_by
 from tests.repository import ROOT, short
 
+CHAPTER = "caching/fault_tolerance"
 TOPICS = {chapter.partition("/")[0] for chapter in CHAPTERS if "/" in chapter}
 FOLDERS = [ROOT / "tests" / name for name in (*TOPICS, "foundations", "trends", "controls", "experiments")]
 """The folders in which every test belongs to a chapter."""
@@ -31,7 +37,7 @@ def test_every_test_and_table_of_a_chapter_is_filed_under_its_name():
 
 
 def test_the_listed_files_and_chapters_exist():
-    assert [path for path in (*FOR_EVERY_CHAPTER, *ALSO_FOR) if not (ROOT / path).exists()] == []
+    assert [path for path in (*FOR_EVERY_CHAPTER, *FOR_PROSE, *ALSO_FOR) if not (ROOT / path).exists()] == []
     assert {chapter for chapters in ALSO_FOR.values() for chapter in chapters} <= {*CHAPTERS}
 
 
@@ -51,16 +57,47 @@ def test_a_chapters_experiments_edit_no_other_chapter():
         assert f"CHAPTER = {chapter!r}" in ast.unparse(tree)
 
 
+def test_a_test_mentions_the_chapters_in_its_code_its_constants_and_its_helpers():
+    code = """
+PAGE, UNUSED = "/zh/chapters/caching/chord.html#joins", "consistency/voting"
+def helper(): return [open(PAGE) for _ in "ab"], helper
+def test(): return helper(), "consistency/paxos", "consistency/consensus_and_more"
+"""
+    exec(code, names := {"__name__": "tests.example"})
+    found = {chapter for text in mentioned_by(names["test"]) for chapter in chapters_in(text)}
+    assert found == {"caching/chord", "consistency/paxos"}
+
+
+@pytest.mark.parametrize(
+    ("change", "is_prose"),
+    [
+        ({"metadata": {"slides": ["code"]}}, True),
+        ({"metadata": {"tags": ["live"]}}, False),
+        ({"source": "2"}, False),
+        ({"outputs": [{"text": "2"}]}, False),
+    ],
+)
+def test_the_only_part_of_a_code_cell_that_counts_as_prose_is_its_slides(change, is_prose):
+    cell = {"cell_type": "code", "source": "1", "outputs": [], "metadata": {}}
+    edited = [{"cell_type": "markdown", "source": "New words."}, cell | change]
+    assert (code_in({"cells": edited}) == code_in({"cells": [cell]})) == is_prose
+
+
 @pytest.mark.slow
 def test_the_option_selects_every_kind_of_test_for_one_chapter():
-    command = [sys.executable, "-m", "pytest", "--co", "-q", "--nbval", "-m", "", "--chapter", "consistency/voting"]
+    command = [sys.executable, "-m", "pytest", "--co", "-q", "--nbval", "-m", "", "--chapter", CHAPTER]
     printed = subprocess.check_output(command, cwd=ROOT, encoding="utf-8")
-    files = {line.partition("::")[0] for line in printed.splitlines()}
-    assert files >= {
+    expected = [
         *FOR_EVERY_CHAPTER,
-        "chapters/consistency/voting.ipynb",
-        "distlib/consistency/voting/model.py",
-        "tests/consistency/test_voting.py",
-        "tests/experiments/consistency/test_voting.py",
-    }
-    assert "consistency/paxos" not in printed
+        *WHOLE_BOOK,
+        *FOR_PROSE,
+        f"chapters/{CHAPTER}.ipynb",
+        f"distlib/{CHAPTER}/model.py",
+        "tests/book/test_pages.py::TestPage",
+        "tests/browser/test_cells.py::test_a_page_prints_the_same_output",
+        "tests/caching/test_fault_tolerance.py",
+        "tests/experiments/caching/test_fault_tolerance.py",
+        "tests/project/test_teach.py",
+    ]
+    assert [start for start in expected if start not in printed] == []
+    assert "[consistency/paxos" not in printed

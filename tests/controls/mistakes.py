@@ -3,9 +3,9 @@
 import inspect
 from contextlib import contextmanager, nullcontext
 from dataclasses import dataclass, field, fields
-from types import CodeType
 
 from distlib.analysis.mutants import altered, leaving_out, named
+from tests.mentions import nested_code
 
 
 @dataclass(frozen=True)
@@ -116,13 +116,6 @@ class Patch(Mistake):
             yield
         finally:
             function.__code__ = correct
-
-
-def nested_code(code):
-    yield code
-    for constant in code.co_consts:
-        if isinstance(constant, CodeType):
-            yield from nested_code(constant)
 
 
 def class_named(name, nodes):

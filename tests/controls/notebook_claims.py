@@ -9,8 +9,9 @@ from book.kernel.needs import needs
 from distlib import _hooks, explore, stress
 from distlib.analysis._stress import counterexample, search
 from distlib.claims import MIME_TYPE
+from tests.chapters import controls_path
 from tests.controls.mistakes import converted
-from tests.repository import ROOT, code_cells, python_of, read
+from tests.repository import ROOT, code_cells, python_of, read, short
 
 PROPERTY_KINDS = ("always", "sometimes", "eventually_possible", "eventually")
 RELEASE_FACTOR = 30
@@ -60,6 +61,13 @@ def checked_claims(chapter):
     }
 
 
+def claim_named(chapter, name):
+    """Return the position and the words of one checked claim."""
+    claims = checked_claims(chapter)
+    assert name in claims, f'No claim is named {name!r}. A cell\'s metadata "controls" needs one name for each claim.'
+    return claims[name]
+
+
 def may_state(node, words):
     """Return whether a syntax node is a call of `claim` whose first argument, perhaps an f-string, fits the words."""
     match node:
@@ -95,7 +103,7 @@ def results_of(chapter, name, mistake, factor=1):
 
     `stress` gets `factor` times its runs, and doesn't shrink what it finds.
     """
-    position, words = checked_claims(chapter)[name]
+    position, words = claim_named(chapter, name)
     cells = mistake.in_cells(code_of(chapter))
     before, last = program_for(cells[: position + 1], words)
     # A faulty class may be defined after the claim. Its base classes must not be defined a second time.
@@ -126,18 +134,22 @@ def results_of(chapter, name, mistake, factor=1):
 def fails(chapter, name, mistake):
     """Return whether the mistake makes a claim's check fail."""
     results = results_of(chapter, name, mistake, RELEASE_FACTOR if mistake.is_rare else 1)
+    if mistake.breaks is None:
+        assert {"checked", "predicted"} <= results.keys(), (
+            f"The claim {name!r} checks properties, so its control must say which one fails. "
+            f'Add breaks="the name of that property" to {str(mistake)!r} in {short(controls_path(chapter))}.'
+        )
+        return results["checked"] != results["predicted"]
     if "checked" not in results:
         found = results["simulated"]
         print(found)
         return any(failure.endswith(mistake.breaks) for failure in (*found.violations, *found.unwitnessed))
-    if mistake.breaks is None:
-        return results["checked"] != results["predicted"]
     return mistake.breaks in {*results["checked"].violations, *results["checked"].stuck}
 
 
 def only(name, options):
     """Return the options of a search with the same bounds that stops as soon as one property fails."""
     properties = {kind: {name: options[kind][name]} for kind in PROPERTY_KINDS if name in options.get(kind, ())}
-    assert properties, f"the claim doesn't check a property named {name!r}"
+    assert properties, f"the claim doesn't check a property named {name!r}, so update the control's `breaks`"
     bounds = {option: value for option, value in options.items() if option not in PROPERTY_KINDS}
     return bounds | properties | {"stop_at_violation": True}

@@ -22,7 +22,7 @@ from tests.controls.mistakes import Mistake
 from tests.controls.notebook_claims import (
     RELEASE_FACTOR,
     cells_of,
-    checked_claims,
+    claim_named,
     code_of,
     fails,
     names_in,
@@ -89,5 +89,5 @@ def test_a_check_fails_with_the_mistake_that_it_rules_out(chapter, name, mistake
 @pytest.mark.release
 @pytest.mark.parametrize(("chapter", "name"), CLAIMS)
 def test_a_claim_passes_outside_its_notebook_and_with_thirty_times_the_runs(chapter, name):
-    _, words = checked_claims(chapter)[name]
+    _, words = claim_named(chapter, name)
     claim(words, **results_of(chapter, name, Mistake(), RELEASE_FACTOR))

@@ -15,8 +15,8 @@ import pytest
 from book.kernel.needs import code_of, needs
 from distlib import claims
 from distlib.figures.figure import taken
-from tests.chapters import expected_path
-from tests.repository import ROOT, code_cells, python_of, read
+from tests.chapters import expected_path, experiments_path
+from tests.repository import ROOT, code_cells, python_of, read, short
 
 
 @dataclass
@@ -27,6 +27,7 @@ class Outcome:
     names: dict
 
     def __getitem__(self, name):
+        assert name in self.names, f"The cells that ran define no `{name}`. Update the test that reads it."
         return self.names[name]
 
     def __repr__(self):
@@ -66,6 +67,9 @@ def experiment(chapter, which=0, /, **values):
     sources, tagged = cells_of(chapter)
     number = tagged[which]
     for name, value in values.items():
+        assert name in parameters(sources[number]), (
+            f"The experiment has no parameter `{name}`. Update {short(experiments_path(chapter))}."
+        )
         assignment, lines = parameters(sources[number])[name], sources[number].splitlines()
         lines[assignment.lineno - 1 : assignment.end_lineno] = [f"{name} = {value}"]
         sources[number] = "\n".join(lines)

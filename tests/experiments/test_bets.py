@@ -11,8 +11,10 @@ import ast
 
 import pytest
 
+from tests.chapters import expected_path
 from tests.experiments.editing import cells_of, expected, run_edited
 from tests.experiments.test_sweep import NAMES
+from tests.repository import short
 
 
 def another(number):
@@ -49,4 +51,7 @@ def test_another_number_in_a_bet_crosses_no_claim(chapter, cell, row, line):
     lines[row] = line
     sources[cell] = "\n".join(lines)
     outcome = run_edited(sources, cell)
-    assert "✗" not in outcome.marks, outcome.text
+    assert "✗" not in outcome.marks, (
+        "Make the claim use the bet's variables. If this number isn't part of the story, skip it under [bet] in "
+        f"{short(expected_path(chapter))}.\n{outcome.text}"
+    )

@@ -81,16 +81,17 @@ FAULTS = [case for case in CASES if case[2] == "faults" and not re.fullmatch(r"\
 def test_an_experiment_begins_with_one_parameter_on_each_line(chapter):
     sources, tagged = cells_of(chapter)
     for cell in tagged:
-        assert all(name.isidentifier() for name in parameters(sources[cell]))
-        assert len([*variations(sources[cell])]) >= 4
-        assert "print(" in sources[cell] or "claim(" in sources[cell]
+        assert all(name.isidentifier() for name in parameters(sources[cell])), "assign one parameter on each line"
+        assert len([*variations(sources[cell])]) >= 4, "put at least two numeric parameters above the first blank line"
+        assert "print(" in sources[cell] or "claim(" in sources[cell], "print the experiment's result"
 
 
 @pytest.mark.parametrize("chapter", NAMES)
 def test_an_experiment_has_at_most_two_branches(chapter):
     sources, tagged = cells_of(chapter)
     for cell in tagged:
-        assert sum(isinstance(node, ast.If | ast.IfExp) for node in ast.walk(ast.parse(sources[cell]))) <= 2
+        branches = sum(isinstance(node, ast.If | ast.IfExp) for node in ast.walk(ast.parse(sources[cell])))
+        assert branches <= 2, "move the size limits to a folded cell above the experiment"
 
 
 @pytest.mark.parametrize("chapter", NAMES)
@@ -102,7 +103,7 @@ def test_every_expected_disagreement_is_a_variation(chapter):
 @pytest.mark.parametrize(("chapter", "which", "name", "value"), FAULTS)
 def test_a_suggested_fault_changes_the_result(chapter, which, name, value):
     faulty, usual = (experiment(chapter, which, **values).text for values in ({name: value}, {}))
-    assert re.findall(r"\d+", faulty) != re.findall(r"\d+", usual)
+    assert re.findall(r"\d+", faulty) != re.findall(r"\d+", usual), "suggest a fault that affects the run"
 
 
 @pytest.mark.parametrize(("chapter", "which", "name", "value"), CASES)
@@ -122,5 +123,9 @@ def test_an_experiment_agrees_with_its_model_unless_it_is_expected_not_to(chapte
             raise
         return
     disagrees = not outcome.marks or "✗" in outcome.marks or "model is too high" in " ".join(outcome.text.split())
-    assert disagrees == ((chapter, which, name, value) in EXPECTED), outcome.text
-    assert not re.search(r"\bnan\b", outcome.text)
+    entry = f"'{name} = {value}' under [experiment.{which}] in {short(expected_path(chapter))}"
+    if (chapter, which, name, value) in EXPECTED:
+        assert disagrees, f"The model now agrees, so remove {entry}.\n{outcome.text}"
+    else:
+        assert not disagrees, f"Fix the experiment, or if this breaks an assumption, list {entry}.\n{outcome.text}"
+    assert not re.search(r"\bnan\b", outcome.text), "say that there is no result, instead of printing nan"

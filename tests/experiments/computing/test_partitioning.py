@@ -8,15 +8,16 @@ CHAPTER = "computing/partitioning"
 
 
 def test_a_crash_delays_only_the_jobs_in_which_it_hits_the_hot_key():
-    healthy = experiment(CHAPTER)["speed_ups"]
+    usual = experiment(CHAPTER)
+    healthy = usual["speed_ups"]
     crashed = experiment(CHAPTER, faults='[Crash("m3", 80, 5)]')["speed_ups"]
-    has_hot_key = [np.random.default_rng(seed).integers(10) == 3 for seed in range(50)]
+    has_hot_key = [np.random.default_rng(seed).integers(usual["machines"]) == 3 for seed in range(len(healthy))]
     assert any(has_hot_key)
     assert [after < before for before, after in zip(healthy, crashed, strict=True)] == has_hot_key
 
 
 def test_a_job_that_loses_a_machine_is_reported_as_unfinished():
-    assert "50 of 50 jobs never finished" in experiment(CHAPTER, faults='[Crash("m3", 1)]').text
+    assert "5 of 5 jobs never finished" in experiment(CHAPTER, faults='[Crash("m3", 1)]', runs=5).text
 
 
 def test_amdahls_law_is_too_optimistic_when_the_hot_key_is_small():

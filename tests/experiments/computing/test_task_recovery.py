@@ -13,7 +13,7 @@ def test_too_few_and_too_many_checkpoints_both_slow_a_task_down(segments):
     outcome = experiment(CHAPTER, segments=segments)
     assert outcome.agrees
     assert f"{segments} segment" in outcome.text
-    assert np.mean(outcome["run_times"]) > 1.1 * outcome["expected_run_time"](10, 20, 5, 0.1, 2)
+    assert np.mean(outcome["run_times"]) > 1.1 * experiment(CHAPTER, runs=2)["predicted"]
 
 
 @pytest.mark.parametrize(("old", "new"), [("machines = 1000", "machines = 200"), ("job_days = 1", "job_days = 0.5")])

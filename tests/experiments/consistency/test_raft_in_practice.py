@@ -20,8 +20,8 @@ def test_every_version_replaces_a_leader_that_has_crashed():
 
 def test_pre_vote_also_stalls_seven_servers_until_the_leader_checks_its_quorum():
     outcome = experiment(CHAPTER, size=7, dead={"s6", "s7"}, cut_off={"s3", "s4", "s5"}, timeout=1)
-    assert "PreVoteServer: 0 of 20 runs commit" in outcome.text
-    assert "CheckQuorumServer: 20 of 20 runs commit" in outcome.text
+    assert f"PreVoteServer: 0 of {outcome['runs']} runs commit" in outcome.text
+    assert f"CheckQuorumServer: {outcome['runs']} of {outcome['runs']} runs commit" in outcome.text
     assert outcome.agrees
 
 
