@@ -29,6 +29,7 @@ cheap_machines = Exercise(
     ),
     right=(189, 190.6),
     wrong=((157, "only node failures"), (63.5, "How many pairs"), (2, "at least two")),
+    explanation="Each replica is down 1.1% of the time, so at least two are down for 189 minutes a year.",
 )
 
 failover_budget = Exercise(
@@ -45,4 +46,5 @@ failover_budget = Exercise(
     ),
     right=(20, 20.05),
     wrong=((26.3, "part of the budget"), (240, "whole year"), (5, "0.001%")),
+    explanation="Five nines allows 316 seconds a year, which leaves 241 for the 12 failovers, or 20 seconds each.",
 )
