@@ -9,8 +9,9 @@ from itertools import combinations, pairwise
 import numpy as np
 import pytest
 
+from distlib.planning import exercises
 from tests.experiments.editing import edit, experiment
-from tests.repository import ROOT
+from tests.repository import ROOT, read
 
 CHAPTER = "planning"
 TRACE = ROOT.parent / "shared" / "data" / "outages" / "gpu_outages.csv"
@@ -75,45 +76,177 @@ def test_a_list_of_outages_gives_the_exact_mean_over_all_groups(own, replicas):
     rows = [(rng.integers(5), start, start + rng.integers(5, 30)) for start in rng.integers(-5, 100, 20)]
     down = [{server for server, start, end in rows if start <= hour < end} for hour in range(100)]
     lost = [2 * len({*group} - each) <= replicas for group in combinations(range(6), replicas) for each in down]
-    hours = own["hours_down"](rows, (0, 100))
+    hours = own["hours_down"](*own["read_outages"](rows, (0, 100)))
     assert own["trace_minutes"](replicas, hours, 6) == pytest.approx(525_960 * np.mean(lost))
 
 
-def test_a_replacement_is_timed_from_the_start_of_a_merged_outage(own):
-    assert own["hours_down"]([("a", 10, 50), ("a", -4, 10)], (0, 100), 24).tolist() == [80, 20]
+@pytest.fixture
+def report(own, capsys):
+    """Return a function that gives the lines printed for a reader's outages, by label."""
+
+    def printed(source, period=(0, 8766), servers=3, replace_after=24, date_format=None):
+        own["compare_remedies"](*own["read_outages"](source, period, date_format), servers, 3, replace_after, 200)
+        return dict(line.split(": ", 1) for line in capsys.readouterr().out.splitlines() if ": " in line)
+
+    return printed
 
 
-def test_a_fleet_without_outages_is_never_down(own):
-    assert own["trace_minutes"](3, own["hours_down"]([], (0, 100)), 6) == 0
+@pytest.mark.parametrize(
+    ("rows", "minutes"),
+    [
+        pytest.param([("a", 0, 240), ("b", 23, 240)], "13,020", id="stuck"),
+        pytest.param([("a", 0, 240), ("b", 25, 240)], "0", id="in time"),
+        pytest.param([("a", 0, 240), ("b", 23, 30), ("c", 31, 240)], "420", id="once the majority is back"),
+        pytest.param([("a", 10, 50), ("a", -4, 10), ("b", 21, 30)], "0", id="timed from a merged outage's start"),
+        pytest.param([("a", -50, 10), ("b", -40, 10)], "600", id="stuck before the period"),
+        pytest.param([], "0", id="no outages"),
+    ],
+)
+def test_a_member_is_replaced_only_while_its_group_has_a_majority(report, rows, minutes):
+    assert report(rows)["with replacement"] == minutes
+
+
+def minutes_hour_by_hour(is_down, replicas, replace_after):
+    """Step every group through a table of hours and servers, sharing no code with the notebook."""
+    groups = np.array([*combinations(range(is_down.shape[1]), replicas)])
+    ages, has_spare, lost = np.zeros(groups.shape), np.zeros(groups.shape, bool), []
+    for down in is_down[:, groups]:
+        ages = (ages + 1) * down
+        has_spare &= down
+        is_stuck = 2 * (down & ~has_spare).sum(axis=1) >= replicas
+        has_spare |= (ages > replace_after) & ~is_stuck[:, None]
+        lost.append(is_stuck.mean())
+    return 525_960 * np.mean(lost)
+
+
+@pytest.mark.parametrize(("servers", "replicas"), [(7, 1), (7, 2), (7, 3), (7, 5), (24, 3), (16, 4), (14, 5)])
+def test_exact_and_sampled_replacement_agree_with_an_hourly_replay(own, servers, replicas):
+    rng = np.random.default_rng(replicas)
+    rows = [(rng.integers(servers - 1), start, start + rng.integers(1, 60)) for start in rng.integers(300, size=40)]
+    is_down = np.zeros((300, servers), bool)
+    for server, start, end in rows:
+        is_down[start:end, server] = True
+    expected = minutes_hour_by_hour(is_down, replicas, 15)
+    mean, low, high = own["replaced_minutes"](*own["read_outages"](rows, (0, 300)), servers, replicas, 15, 1500)
+    if servers == 7:
+        assert low == mean == high == pytest.approx(expected)
+    else:
+        assert 0.8 * mean < low < expected < high < 1.2 * mean
+
+
+def test_a_sample_that_finds_no_downtime_gives_a_bound_instead_of_zero(report):
+    rows = [("a", 0, 5000), ("b", 100, 5000), ("c", 6000, 6000.01), ("d", 6000, 6000.01)]
+    lines = report(rows, servers=100)
+    bound = float(lines["your outages"]) * (1 - 0.025 ** (1 / 200))
+    sign, minutes = lines["with replacement"].split()
+    assert (sign, float(minutes)) == ("<", pytest.approx(bound, rel=0.001))
+
+
+@pytest.fixture(scope="module")
+def remedies():
+    return edit(CHAPTER, "def left_by_replacement", "def left_by_replacement", following=1)
+
+
+@pytest.mark.parametrize("replicas", [3, 5])
+def test_the_formula_for_replacement_fits_independent_failures(own, remedies, replicas):
+    times = np.random.default_rng(1).exponential([4752, 48], (400, 50, 2)).reshape(400, -1).cumsum(axis=1)
+    rows = [(server, *outage) for server, each in enumerate(times) for outage in each.reshape(-1, 2)]
+    period = 0, times[:, -1].min()
+    before = own["trace_minutes"](replicas, own["hours_down"](rows, period), 400)
+    _, low, high = own["replaced_minutes"](rows, period, 400, replicas, 24, 1500)
+    assert low < before * remedies["left_by_replacement"](replicas, 24, 48) < high
+
+
+@pytest.mark.parametrize(("down", "fewer_days", "more_days"), [(0.02, 3, 3.5), (0.001, 14, 17)])
+def test_the_remedies_break_even_where_the_text_says(remedies, down, fewer_days, more_days):
+    quick, slow = remedies["left_by_replacement"](5, 1, np.array([fewer_days, more_days]))
+    assert slow < remedies["left_by_two_more"](5, down) < quick
+
+
+ROWS = [("a", 100, 200), ("b", 104, 110), ("c", 150, 152)]
+"""Three replicas have no majority for eight hours, of which replacement saves two."""
+
+
+def figures(lines):
+    return lines["outages in 365.2 days"], lines["your outages"], lines["with replacement"]
+
+
+FIGURES = "3 (0 ongoing)", "480", "360"
+
+
+@pytest.mark.parametrize("per_second", [1, 10**3, 10**6, 10**9])
+def test_unix_times_are_understood(report, per_second):
+    rows = [(name, *((1_735_689_600 + 3600 * hour) * per_second for hour in hours)) for name, *hours in ROWS]
+    assert figures(report(rows, ("2025-01-01", "2026-01-01 06:00 UTC"))) == FIGURES
+
+
+@pytest.mark.parametrize("reader", [csv.reader, csv.DictReader])
+def test_an_iterator_is_read_whole_and_refused_when_it_is_used_up(report, reader):
+    rows = reader(["host,from,to", "a,100,200", "b,104,110", "c,150,152"])
+    assert figures(report(rows)) == FIGURES
+    with pytest.raises(ValueError, match="no rows left"):
+        report(rows)
+
+
+@pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16", "cp1252"])
+@pytest.mark.parametrize(
+    "text",
+    [
+        "a,100,200\r\n\r\nb, 104, 110\r\nc,150,152\r\n,,",
+        "Ausfälle 2025;;\nRechner;von;bis\nä;100;200\nö;104;110\nc;150;152",
+        "End\tCause\tHost\tStart\n200\tdisk, again\ta\t100\n110\t\tb\t104\n152\t\tc\t150",
+    ],
+)
+def test_an_exported_file_reads_like_a_list(report, tmp_path, text, encoding):
+    (tmp_path / "outages.csv").write_bytes(text.encode(encoding))
+    assert figures(report(tmp_path / "outages.csv")) == FIGURES
+
+
+def test_numbers_that_could_be_a_spreadsheets_days_get_a_warning(own, capsys):
+    own["read_outages"]([("a", 45700.5, 45701)], (45658, 46023))
+    printed = capsys.readouterr().out
+    assert "15.2 days" in printed
+    assert "day numbers" in printed
+
+
+def test_ambiguous_dates_need_a_format(report):
+    rows, period = [(name, "1/2/2025", "2/2/2025") for name in "ab"], ("2025-01-01", "2026-01-01 06:00")
+    with pytest.raises(ValueError, match=r"Row 1.*my_date_format"):
+        report(rows, period)
+    assert report(rows, period, date_format="%d/%m/%Y")["your outages"] == "1,440"
+
+
+@pytest.mark.parametrize("end", ["", None, np.nan, "NULL", np.datetime64("NaT", "s")])
+def test_an_ongoing_outage_lasts_until_the_end_of_the_period(report, end):
+    assert figures(report([("a", 8700, end), ("b", 8716, end)])) == ("2 (2 ongoing)", "3,000", "3,000")
+
+
+@pytest.mark.parametrize("header", [("host", "start", "duration"), ("host", "node", "start", "end")])
+def test_an_unclear_header_is_refused(report, header):
+    with pytest.raises(ValueError, match="exactly one column"):
+        report([header, *ROWS])
 
 
 @pytest.mark.parametrize(
     ("row", "reason"),
     [
         (("b", 5, 4), "ends before it starts"),
-        (("b", 5), "needs a server, a start and an end"),
-        (("b", 5, None), "needs a server, a start and an end"),
-        (("b", "2025-02-30", "2025-03-01"), "with times such as"),
-        (("b", 5, np.nan), "missing or infinite"),
-        (("b", 200, 300), "outside the period"),
+        (("b", 5), "a server, a start and an end"),
+        (("b", "2025-02-30", "2025-03-01"), "read the time '2025-02-30'"),
+        (("b", np.nan, 5), "read the time 'nan'"),
+        (("b", "1.74E+09", "1.74E+09"), "a full Unix time"),
+        (("b", 45700.5, 45701), "outside the period.*day numbers"),
     ],
 )
-def test_a_row_that_makes_no_sense_is_named(own, row, reason):
+def test_a_row_that_makes_no_sense_is_named(report, row, reason):
     with pytest.raises(ValueError, match=f"Row 2, .*'b'.*{reason}"):
-        own["hours_down"]([("a", 1, 2), row], (0, 100))
+        report([("a", 1, 2), row])
 
 
 @pytest.mark.parametrize(("servers", "replicas", "reason"), [(3, 3, "name 4 servers"), (6, 7, "place 7 replicas")])
 def test_a_fleet_that_is_too_small_is_refused(own, servers, replicas, reason):
     with pytest.raises(ValueError, match=reason):
-        own["check_fleet"](own["my_outages"], servers, replicas)
-
-
-@pytest.mark.skipif(not TRACE.exists(), reason="the published trace is not beside this project")
-def test_the_hours_with_replacement_follow_from_the_trace(own):
-    quoted = edit(CHAPTER, "hours_if_replaced = [", "hours_if_replaced = [")["hours_if_replaced"]
-    rows = np.loadtxt(TRACE, delimiter=",", skiprows=1)
-    assert own["hours_down"](rows, (0, 349 * 24), 24) == pytest.approx(quoted, abs=0.05)
+        own["check_fleet"](own["my_rows"], servers, replicas)
 
 
 def los_alamos_clusters(in_hours):
@@ -135,8 +268,51 @@ def test_monthly_means_fit_one_of_fifteen_clusters_at_los_alamos(own):
         period = spans.min(), spans.max()
         months = pairwise(np.linspace(*period, round(12 * np.ptp(spans) / 8766) + 1))
         percent = [100 * np.diff(spans.clip(start, end)).sum() / (servers * (end - start)) for start, end in months]
-        actual = own["trace_minutes"](5, own["hours_down"](rows, period), servers)
+        actual = own["trace_minutes"](5, own["hours_down"](own["merge_outages"](rows), period), servers)
         minutes[name] = own["formula_minutes"](5, percent), actual
     assert len(minutes) == 15
     assert sum(abs(predicted / actual - 1) <= 0.25 for predicted, actual in minutes.values()) == 1
     assert minutes["2"] == pytest.approx((13, 602), abs=0.5)
+
+
+def compared(own, rows, servers, replicas, samples, period=None):
+    """Return a fleet's MTTR, and its downtime as it is, with two more replicas, and with replacement."""
+    rows = own["merge_outages"](rows)
+    spans = np.array([row[1:] for row in rows])
+    period = period or (spans.min(), spans.max())
+    hours = own["hours_down"](rows, period)
+    before, larger = (own["trace_minutes"](size, hours, servers) for size in (replicas, replicas + 2))
+    replaced, _, _ = own["replaced_minutes"](rows, period, servers, replicas, 24, samples)
+    return np.diff(spans).mean(), before, larger, replaced
+
+
+@pytest.mark.release
+@pytest.mark.skipif(not (TRACE.exists() and LOS_ALAMOS.exists()), reason="the traces are not beside this project")
+def test_the_table_of_remedies_follows_from_the_traces(own):
+    text = "".join("".join(cell["source"]) for cell in read(ROOT / "chapters" / "planning.ipynb")["cells"])
+    clusters = los_alamos_clusters(own["in_hours"])
+    rows, period = own["read_outages"](TRACE, (0, 349 * 24))
+    for name, (mttr, *minutes) in {
+        "GPU servers": compared(own, rows, 400, 5, 50_000, period),
+        "Cluster 20": compared(own, clusters["20", 512], 512, 5, 5000),
+        "Cluster 2": compared(own, clusters["2", 49], 49, 5, 5000),
+    }.items():
+        cells = " | ".join(f"{each:.0f}" if each > 1 else f"{each:.1g}" for each in minutes)
+        assert f"| {name} ({mttr:.0f} h) | {cells} |" in text
+
+
+@pytest.mark.release
+@pytest.mark.skipif(not LOS_ALAMOS.exists(), reason="the published trace is not beside this project")
+@pytest.mark.parametrize(("replicas", "wins"), [(3, 15), (5, 14)])
+def test_two_more_replicas_usually_beat_replacement_at_los_alamos(own, replicas, wins):
+    clusters = los_alamos_clusters(own["in_hours"])
+    results = [compared(own, rows, servers, replicas, 2000) for (_, servers), rows in clusters.items()]
+    assert sum(larger < replaced for _, _, larger, replaced in results) == wins
+
+
+@pytest.mark.parametrize(("exercise", "answer"), [(exercises.cheap_machines, 189), (exercises.failover_budget, 20)])
+def test_a_printed_solution_is_accepted_with_an_explanation(exercise, answer, capsys):
+    exercise.check(answer)
+    verdict = capsys.readouterr().out
+    assert verdict.startswith("Right")
+    assert f" {answer} " in verdict
