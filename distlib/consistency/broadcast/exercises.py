@@ -18,6 +18,8 @@ from distlib.runtimes.explorer.exploration import explore
 
 # Cat's concurrent post exposes conditions that compare totals, and Ann's second post those that ignore the counts.
 _BUSY: Scripts = {"ann": (Line("P"), Line("Q")), "bob": (Line("A", after=("P", "Q")),), "cat": (Line("Y"),)}
+# Only among four members can a receiver lack causes from two members other than the sender.
+_TWO_CAUSES: Scripts = {"ann": (Line("P"),), "bob": (Line("Q"),), "cat": (Line("A", after=("P", "Q")),), "dan": ()}
 
 
 class _SummingMember(FifoMember):
@@ -52,7 +54,7 @@ def _judge_delivery(member: type[Member]) -> str | None:
             eventually={"delivered": all_delivered},
             max_states=5_000,
         )
-        for scripts in (TWO_POSTS, ANSWER, RACE, TWO_QUESTIONS, _BUSY)
+        for scripts in (TWO_POSTS, ANSWER, RACE, TWO_QUESTIONS, _BUSY, _TWO_CAUSES)
     ]
     violated = {name for found in results for name in found.violations}
     if "fifo" in violated:

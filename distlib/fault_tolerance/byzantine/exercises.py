@@ -8,8 +8,8 @@ from typing import Self
 from distlib.exercise import Exercise, number
 from distlib.fault_tolerance.byzantine.mistakes import DoubleCountingRelay, GullibleRelay, HastyRelay, QuietRelay
 from distlib.fault_tolerance.byzantine.protocol import Ready, Relay, all_delivered, count, totality_when_idle
-from distlib.fault_tolerance.byzantine.runs import BROADCAST_PROPERTIES, bracha
-from distlib.node import Send, Step
+from distlib.fault_tolerance.byzantine.runs import BROADCAST_PROPERTIES, LIAR, bracha
+from distlib.node import AnyNode, Message, Send, Step
 from distlib.runtimes.explorer.exploration import explore
 
 _MOST_STATES = 80_000
@@ -52,6 +52,18 @@ def _threshold_hint(relay: type[Relay], f: int) -> str | None:
     return None
 
 
+def _group(role: str, relay: type[Relay]) -> dict[str, AnyNode]:
+    """Return relays that count the liar among their peers. It ignores messages, so they are left out of the search."""
+
+    def send_to_all(self: Relay, message: Message) -> Step[Relay]:
+        node, effects = relay.send_to_all(self, message)
+        return node, tuple(effect for effect in effects if effect != Send(LIAR, message))
+
+    nodes = bracha(role, type(relay.__name__, (relay,), {"send_to_all": send_to_all}))
+    relays = {name: node for name, node in nodes.items() if isinstance(node, Relay)}
+    return nodes | {name: replace(node, peers=(*node.peers, LIAR)) for name, node in relays.items()}
+
+
 def _judge_ready(relay: type[Relay]) -> str | None:
     """Model-check a relay's `on_ready` with one liar in each role, and test its thresholds in larger groups."""
     try:
@@ -62,7 +74,7 @@ def _judge_ready(relay: type[Relay]) -> str | None:
         return advice  # such a node has too many states to search
     for role in ("relay", "sender"):
         found = explore(
-            bracha(role, relay),
+            _group(role, relay),
             always=BROADCAST_PROPERTIES | {"totality": totality_when_idle},
             messages="fifo",
             sometimes={"delivered": all_delivered},
@@ -70,7 +82,7 @@ def _judge_ready(relay: type[Relay]) -> str | None:
             max_states=_MOST_STATES,
         )
         for name in found.violations:
-            question = advice or "Does your node count each value separately?"
+            question = advice or _threshold_hint(relay, 3) or "Does your node count each value separately?"
             return "\n".join([f"The {role} lied.", _HINTS[name], question])
         if found.bound:
             return advice or str(found)

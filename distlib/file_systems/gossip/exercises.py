@@ -6,7 +6,7 @@ import math
 from typing import Self
 
 from distlib.exercise import Exercise, number, unproved
-from distlib.file_systems.gossip.crdts import Crdt, LwwRegister
+from distlib.file_systems.gossip.crdts import Crdt, LwwRegister, OrSet
 from distlib.file_systems.gossip.mistakes import OverwritingReplica
 from distlib.file_systems.gossip.protocol import Replica, State, all_delivered, strong_convergence
 from distlib.file_systems.gossip.runs import replicas
@@ -57,7 +57,10 @@ def _merge_hint(replica: type[Replica]) -> str | None:
         return _WRONG_DATA
     if not any(isinstance(effect, Save) for effect in effects):
         return "Your replica doesn't save the merged state. Return the result of `self.store`."
-    return None
+    # Merging two registers picks one of them, whereas a merged set needs both sides.
+    own, other = OrSet().add("x", ("b", 1)), OrSet().add("y", ("c", 1))
+    node, _ = replica("b", ("c",), own, seen=Map(b=1)).on_message("c", State(other, Map(c=1)))
+    return None if node.data == own.merge(other) else _WRONG_DATA
 
 
 def _judge_state(replica: type[Replica]) -> str | None:

@@ -77,9 +77,9 @@ class Replica(Node[Message, State]):
 
     def store(self, data: Crdt, seen: Mapping[str, int]) -> Step[Self]:
         """Adopt the given data and version vector, and save them if they have changed."""
-        if (data, seen) == (self.data, self.seen):
+        vector = Map({name: n for name, n in seen.items() if n})
+        if (data, vector) == (self.data, self.seen):
             return self, ()
-        vector = Map(seen)
         return replace(self, data=data, seen=vector), (Save(State(data, vector)),)
 
     def covers(self, token: Map) -> bool:

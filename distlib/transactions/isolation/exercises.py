@@ -40,6 +40,9 @@ def _judge_wait_die(database: type[Locking]) -> str | None:
             "Your rule lets a younger requester wait, but wait-die decides by age alone.\n"
             "In which direction must every edge of the wait-for graph lead?"
         )
+    renamed = database(sessions=Map(bob=Session(1, 0), ann=Session(2, 0)))
+    if (renamed.victim("bob", "ann"), renamed.victim("ann", "bob")) != (None, "ann"):
+        return "Your rule depends on the transactions' names, but wait-die decides by age alone."
     return unproved(found)
 
 
