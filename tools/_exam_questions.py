@@ -19,13 +19,20 @@ _chord = import_module("distlib.caching.distribution.chord")
 def questions(chapter: str, seed: int) -> Iterator[tuple[str, str]]:
     """Yield (question, answer) for the chapter with a path such as "consistency/paxos", numbered from 1."""
     chance = Random(f"{chapter} {seed}")
+    if chapter == "consistency/consistency_models":
+        # Up to 0.10.0 this question ended the gossip sheet, and a teacher's seed must still produce it.
+        chance = Random(f"file_systems/gossip {seed}")
+        _draw("file_systems/gossip", chance)
+    for number, (question, answer) in enumerate(_draw(chapter, chance), 1):
+        yield f"**{number}.** {question}", f"**{number}.** {answer}"
+
+
+def _draw(chapter: str, chance: Random) -> list[tuple[str, str]]:
     pairs = [_calculate(chapter, calculation, chance) for calculation in CALCULATIONS.get(chapter, ())]
     if chapter in SITUATIONS:
         pairs.append(SITUATIONS[chapter](chance))
     # Add new kinds at the end, so that a teacher's seed keeps producing the same earlier questions.
-    pairs += [ask(chance) for ask in REASONING.get(chapter, ())]
-    for number, (question, answer) in enumerate(pairs, 1):
-        yield f"**{number}.** {question}", f"**{number}.** {answer}"
+    return pairs + [ask(chance) for ask in REASONING.get(chapter, ())]
 
 
 def _calculate(chapter: str, calculation: Calculation, chance: Random) -> tuple[str, str]:

@@ -360,7 +360,8 @@ def _last_entry_on_a_majority(logs: Mapping[str, list[int]]) -> tuple[int, int, 
 REASONING: Mapping[str, Sequence[Callable[[Random], tuple[str, str]]]] = {
     "consistency/broadcast": [which_cuts],
     "consistency/consensus": [which_leaders],
-    "file_systems/gossip": [after_merging, which_models],
+    "consistency/consistency_models": [which_models],
+    "file_systems/gossip": [after_merging],
     "transactions/isolation": [is_serializable],
 }
 """The questions, by the path of their chapter."""

@@ -36,3 +36,8 @@ def test_a_seed_gives_the_released_questions_followed_by_the_reasoning_questions
     sheets = {chapter: [*questions(chapter, 2027)] for chapter in sorted({*CALCULATIONS, *SITUATIONS})}
     released = [sheet[: len(sheet) - len(REASONING.get(chapter, ()))] for chapter, sheet in sheets.items()]
     assert crc32(str(released).encode()) == 2142670949  # recorded with release 0.7.0
+
+
+def test_the_question_on_consistency_models_is_on_its_own_sheet_and_keeps_its_history():
+    ((question, _),) = questions("consistency/consistency_models", 2027)
+    assert crc32(question.partition(" ")[2].encode()) == 979198296  # from the gossip sheet of release 0.10.0
