@@ -11,7 +11,7 @@ from distlib.transactions.two_phase_commit.protocol import ABORTED, COMMITTED, B
 
 @dataclass(frozen=True)
 class AgreeingBank(Bank):
-    """A faulty participant that aborts once it learns that all the other participants are also in doubt."""
+    """A participant that aborts once it learns that all the other participants are also in doubt."""
 
     asked_me: frozenset[str] = frozenset()  # in memory; supports only one transfer
 
