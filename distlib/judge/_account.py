@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from typing import Any
 
+from distlib.judge._spellings import twin_keys
 from distlib.judge.history import UNSEEN, Operation, _cut, show
 from distlib.judge.reading import Reading, Record
 from distlib.judge.recognise import ASKED_ONLY, name_of
@@ -44,6 +45,7 @@ def of_operations(records: Sequence[Record], operations: Sequence[Operation]) ->
             dropped.append((answer_line, record.got))
             if record.outcome is Outcome.OK and isinstance(record.got, str) and record.got.lower() not in SILENT:
                 statuses.append(dropped[-1])
+    lines |= _twins((record.line, key) for record in records for key in record.key)
     advice = f"updates of type ok, whatever their result{_examples(statuses)}. If one may have failed, change its type"
     return lines | _totals(records, checked, dropped) | {"counted as done": advice if statuses else ""}
 
@@ -57,7 +59,13 @@ def of_transactions(records: Sequence[Record], transactions: Sequence[Transactio
             checked += did == "read" and one.outcome is Outcome.OK
             if (label := "first read" if did == "read" else "first write") not in lines:
                 lines[label] = f"{did} {key} {'→ ' * (did == 'read')}{_cut(show(value), LONGEST_VALUE)} ({one.name})"
+    pairs = zip(records, transactions, strict=True)
+    lines |= _twins((record.line, key) for record, one in pairs for _, key, _ in one.operations)
     return lines | _totals(records, checked, [(record.line, key) for record in records for key in record.key])
+
+
+def _twins(keys: Iterable[Cell]) -> dict[str, str]:
+    return {"counted as two keys": next((description for _, description in twin_keys(keys)), "")}
 
 
 def _totals(records: Sequence[Record], checked: int, dropped: list[Cell]) -> dict[str, str]:

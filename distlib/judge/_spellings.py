@@ -1,8 +1,8 @@
-"""Point out strings that look the same but differ in their code points, which the judge treats as different values."""
+"""Point out keys and values that look the same, but which the judge treats as different."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any
 from unicodedata import normalize
 
@@ -22,6 +22,14 @@ def remark_on_spellings(records: Sequence[Record]) -> str:
                         "strings."
                     )
     return ""
+
+
+def twin_keys(keys: Iterable[tuple[int, Any]]) -> Iterator[tuple[Any, str]]:
+    """Given keys with their lines, yield each number that also occurs as a string, and a description of the two."""
+    lines = {key: line for line, key in reversed([*keys])}
+    for key, line in lines.items():
+        if isinstance(key, int | float) and str(key) in lines:
+            yield key, f'the key is the number {key} on line {line}, but the string "{key}" on line {lines[str(key)]}'
 
 
 def _strings(value: Any) -> Iterator[str]:

@@ -109,6 +109,10 @@ class Verdict:
         raise TypeError("a verdict can also be 'unknown', so it can't be used as a boolean: compare its `answer`")
 
     def __str__(self) -> str:
+        return self._text(20)
+
+    def _text(self, most: int) -> str:
+        """Return the answer, followed by at most this many operations."""
         about = "" if self.key is None else f", key {self.key!r}"
         if self.answer == "unknown":
             return f"unknown{about}: the search gave up after trying {self.tried:,} partial linearizations"
@@ -117,8 +121,8 @@ class Verdict:
         else:
             sentence = f"not linearizable{about}: no valid order exists for these operations, whatever the others did"
             shown = self.conflict
-        more = f"\n  … and {len(shown) - 20:,} more" if len(shown) > 20 else ""
-        return sentence + "".join(f"\n  {line}" for line in in_columns(shown[:20])) + more
+        more = f"\n  … and {len(shown) - most:,} more" if len(shown) > most else ""
+        return sentence + "".join(f"\n  {line}" for line in in_columns(shown[:most])) + more
 
 
 def check_linearizable(history: Iterable[Any], model: Model, budget: int = 200_000) -> Verdict:

@@ -154,6 +154,7 @@ def judge(
 def _with_assumptions(judged: Judged, reading: Reading, is_idle: Mapping[str, object], *, has_keys: bool) -> Judged:
     """Add the defaults for missing fields to a report, and the options that made no difference."""
     account = {**judged._account, "had no effect": ", ".join(name for name in is_idle if is_idle[name])}
+    account["lines skipped"] = reading._skipped
     return replace(judged, _defaults=", ".join(_account.defaults(reading, has_keys=has_keys)), _account=account)
 
 

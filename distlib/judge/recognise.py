@@ -10,6 +10,7 @@ from dataclasses import dataclass, replace
 from math import inf
 from typing import Any, Final
 
+from distlib.judge._spellings import twin_keys
 from distlib.judge.history import UNSEEN, Operation, show
 from distlib.judge.objects import Model, counter, list_append, lock, queue, register, unordered_set
 from distlib.judge.reading import Reading, Record, is_transaction
@@ -186,7 +187,11 @@ def _refuse_missing_key(records: Sequence[Record]) -> None:
 
 
 def _refuse_two_spellings(records: Sequence[Record]) -> None:
-    """Raise a ValueError at the first result that is a string, such as "1", where only the number was written."""
+    """Raise a ValueError at a key or result that is read as one type, such as "1", but written only as another."""
+    updated = {key for record in records if name_of(record) not in ("read", "dequeue") for key in record.key}
+    for number, description in twin_keys((record.line, key) for record in records for key in record.key):
+        if (number in updated) != (str(number) in updated):
+            raise ValueError(f"{description}: use one type for both")
     written = {repr(record.asked): record.line for record in records if name_of(record) not in ASKED_ONLY}
     for record in records:
         if isinstance(record.got, str) and repr(record.got) not in written and record.got in written:

@@ -45,6 +45,8 @@ class Judged:
 
     def __str__(self) -> str:
         lines = [self.about, str(self.verdict)]
+        if isinstance(self.verdict, Verdict) and self.verdict.witness:
+            lines[1] = self.verdict._text(5)  # After a pass, the account matters more than the order.
         if isinstance(self.verdict, Verdict) and (writes := _writes_behind(self.verdict)):
             lines += ["the nearest other writes of these values:", *(f"  {line}" for line in in_columns(writes))]
         # The search for a serial order says nothing about the weaker levels.

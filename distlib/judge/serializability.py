@@ -323,7 +323,8 @@ def _judge_reads(database: Database) -> Iterator[Finding]:
                 for anomaly, words, *others in _judge_read(database, place, key, shown, to_come):
                     yield Finding(anomaly, f"{read}, {words}", (one, *others))
                 if shown != own[key] and (key in is_whole or shown[len(shown) - len(own[key]) :] != own[key]):
-                    yield Finding("internal", f"{read}, but its earlier operations imply {show(own[key])}", (one,))
+                    implied = show(own[key]) if key in is_whole else f"a list that ends with {show(own[key])}"
+                    yield Finding("internal", f"{read}, but its earlier operations imply {implied}", (one,))
                 own[key] = shown
             else:
                 to_come.discard((key, value))

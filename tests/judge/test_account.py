@@ -177,3 +177,35 @@ def test_an_option_is_shown_in_the_initial_state_or_named_as_having_no_effect(ki
     )
     (name,) = option
     assert re.search(rf"initial state: 777|--{name.replace('_', '-')}\b", report.partition("how the")[2]), report
+
+
+def keyed(*operations):
+    events = (dict(zip(("f", "key", "value"), each, strict=True)) for each in operations)
+    return json.dumps([{"process": 0, "start": 2 * at, "end": 2 * at + 1, **event} for at, event in enumerate(events)])
+
+
+@pytest.mark.parametrize(("written", "read"), [(12, "12"), ("12", 12), (1.5, "1.5")])
+def test_a_key_that_is_written_as_one_type_and_read_as_another_is_refused(written, read):
+    with pytest.raises(ValueError, match="use one type for both"):
+        judge(keyed(("write", written, 1), ("read", read, 0)))
+
+
+def test_keys_that_differ_only_in_type_are_named_if_both_may_be_meant():
+    assert "counted as two keys" in str(judge(keyed(("write", 3, 1), ("write", "3", 2), ("read", 3, 1))))
+    assert "counted as two keys" in str(judge('{:type :ok, :f :txn, :value [[:append 3 1] [:r "3" []]]}'))
+
+
+def test_the_lines_of_a_log_that_are_not_events_are_counted():
+    log = "starting\n0 :invoke :write 1\n\n0 :ok :write 1\n1 invoke :read nil\n1 :okay :read 2\n"
+    assert "lines skipped: 3 (see line 5)" in str(judge(log))
+    for text in history("write,1,"), keyed(("write", 3, 1)), "{:type :ok, :f :txn, :value [[:append 3 1]]}":
+        assert "skipped" not in str(judge(text))
+
+
+def test_a_pass_shows_five_operations_before_the_account():
+    lines = str(judge(history(*["write,1,"] * 30))).splitlines()
+    assert lines[7:9] == ["  … and 25 more", "how the history was read:"]
+
+
+def test_an_append_implies_only_the_end_of_a_list():
+    assert "a list that ends with [4]" in str(judge("{:type :ok, :f :txn, :value [[:append 3 4] [:r 3 []]]}"))

@@ -35,7 +35,7 @@ from distlib.judge.reading.edn import CLOSING, NAMED, TOKEN, Map, read_edn
 from distlib.judge.reading.encoding import as_lines
 from distlib.judge.reading.fields import _CLIENT_OPERATIONS, Moment, Time, _to_one_unit, read_times
 from distlib.judge.reading.json_text import read_json
-from distlib.judge.reading.log import AFTER_THE_VALUE, EVENT, read_log
+from distlib.judge.reading.log import AFTER_THE_VALUE, EVENT, _skipped_lines, read_log
 from distlib.judge.reading.table import read_table
 from distlib.node import Outcome
 
@@ -84,6 +84,7 @@ class Reading:
     _fields: frozenset[str] = frozenset()  # the standard fields that the file's columns were taken for
     _ignored: str = ""  # a note for the report, if there are other columns
     _is_numbered: bool = False  # whether a column `index` merely numbers the events, as in Jepsen
+    _skipped: str = ""  # a count of the lines of a log that aren't events
 
 
 def read_records(text: str) -> list[Record]:
@@ -113,6 +114,8 @@ def read_history(text: str, columns: Mapping[str, str] | None = None) -> Reading
     if len({*anonymous}) < len(anonymous):
         remark += " Identical transactions without a process overlap, so each is taken to start with the earliest."
     remark = reading.remark + remark + _remark_on_numbers(events)
+    if not uses:  # Only a log has no columns.
+        reading = replace(reading, _skipped=_skipped_lines(as_lines(text)))
     return replace(reading, remark=remark, _fields=frozenset(fields), _ignored=ignored, _is_numbered=is_numbered)
 
 

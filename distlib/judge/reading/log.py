@@ -35,6 +35,13 @@ def read_log(text: str) -> list[tuple[int, dict[str, Any]]]:
     return events
 
 
+def _skipped_lines(text: str) -> str:
+    """Count the lines that aren't events, and point to the one that is most likely to be a damaged event."""
+    lines = {line: words for line, words in enumerate(text.split("\n"), 1) if words.strip() and not EVENT.search(words)}
+    suspects = [line for line, words in lines.items() if re.search(r"\b(invoke|ok|fail|read|write|cas)\b", words)]
+    return f"{len(lines):,} (see line {min(suspects or lines)})" if lines else ""
+
+
 def _read_line(line: int, words: str) -> dict[str, Any] | None:
     match = EVENT.search(words)
     if not match or match[1] in (":nemesis", ":type"):
