@@ -5,7 +5,7 @@ from __future__ import annotations
 from distlib.figures.figure import scroll_box, stylesheet
 from distlib.figures.svg import Drawing, escape
 from distlib.planning import _pictures
-from distlib.planning._report import Forecast, Plan, Section, description, remarks, sections
+from distlib.planning._report import Forecast, Plan, Section, description, notes, sections, unused_input
 
 _STYLE = """
 :root{color-scheme:light dark}
@@ -30,13 +30,14 @@ def as_html(plan: Plan, results: dict[str, Forecast]) -> str:
             for at in range(0, len(clients), _pictures.CURVES)
         ]
     body = [f"<h1>{escape(plan.name)}</h1><p>{escape(description(plan))}</p>"]
+    body += [f"<p>{escape(paragraph)}</p>" for paragraph in unused_input(plan)]
     for section in sections(plan, results):
         body.append(f"<h2>{escape(section.title)}</h2>")
         for drawing in plots.get(section.title, ()):
             box = scroll_box(drawing, f"plot-{len(body)}", f"{section.title}. The table below gives the numbers.")
             body.append(f'<figure class="ds-figure">{box}</figure>')
         body.append(_table(section))
-    body += [f"<p>{escape(note)}</p>" for note in remarks(plan)]
+    body += [f"<p>{escape(note)}</p>" for note in notes(plan)]
     return (
         '<!doctype html>\n<html lang="en"><head><meta charset="utf-8">'
         '<meta name="viewport" content="width=device-width,initial-scale=1">'

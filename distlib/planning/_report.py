@@ -280,14 +280,14 @@ def _round_trip_rows(plan: Plan) -> list[list[str]]:
     return [*shown, [f"{len(rows) - len(shown):,} more", "", "see --json"]]
 
 
-def remarks(plan: Plan) -> list[str]:
-    """Return the paragraphs below the tables: the input that had no effect, and then the notes."""
+def unused_input(plan: Plan) -> list[str]:
+    """Return a paragraph on any input that had no effect. It goes above the tables, which it may put in doubt."""
     if not plan.unused:
-        return notes(plan)
+        return []
     more = f" and {len(plan.unused) - _MOST_LISTED:,} more" * (len(plan.unused) > _MOST_LISTED)
     advice = f" A heading must be a whole path, such as {_places.parent(plan.deployment.replicas[0])!r}."
     is_needed = any("heading" in each for each in plan.unused) and plan.deployment.replicas[0].count("/") > 1
-    return [f"Not used: {', '.join(plan.unused[:_MOST_LISTED])}{more}.{advice * is_needed}", *notes(plan)]
+    return [f"Not used: {', '.join(plan.unused[:_MOST_LISTED])}{more}.{advice * is_needed}"]
 
 
 def _availability(plan: Plan, forecast: Forecast) -> dict[str, str]:
@@ -328,11 +328,12 @@ def _percentiles(latency: Latency) -> dict[str, float]:
 def as_text(plan: Plan, results: dict[str, Forecast]) -> str:
     """Return the report for a terminal. It is plain ASCII, apart from the user's own names."""
     blocks = [f"{plan.name}\n{textwrap.fill(description(plan), _COLUMNS)}"]
+    blocks += [textwrap.fill(paragraph, _COLUMNS) for paragraph in unused_input(plan)]
     for title, rows in sections(plan, results):
         first, *others = (max(map(len, column)) for column in zip(*rows, strict=True))
         lines = ["   ".join([row[0].ljust(first), *map(str.rjust, row[1:], others)]) for row in rows]
         blocks.append("\n  ".join([title, *lines]))
-    return "\n\n".join([*blocks, *(textwrap.fill(note, _COLUMNS) for note in remarks(plan))])
+    return "\n\n".join([*blocks, *(textwrap.fill(note, _COLUMNS) for note in notes(plan))])
 
 
 def as_data(plan: Plan, results: dict[str, Forecast]) -> dict[str, Any]:

@@ -45,6 +45,7 @@ def test_a_matrix_whose_headings_match_no_place_is_named_in_every_form_of_the_re
     assert data["round_trips"] == [{"between": ["west", "west"], "ms": [0.2], "from": "local"}]
     assert all(f"'{name}'" in text and f"'{name}'" in str(data["unused"]) for name in ("a", "b", "c"))
     assert "'west/a'" in text
+    assert text.index("Not used") < text.index("Availability")
 
 
 def test_a_link_that_the_matrix_lacks_is_shown_with_the_time_that_replaces_it(plan_of):
