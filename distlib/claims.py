@@ -11,7 +11,8 @@ reference for the others. A claim has three outcomes: the results agree (✓), t
 samples to tell (?). Unless the values are equal, a tick ends with the rule by which they agree.
 
 - Samples are reduced to a mean with a confidence interval, or to a proportion if they are booleans. They must be
-  independent, so if the events of a run influence one another, pass one value per run.
+  independent, so if the events of a run influence one another, pass one value per run. A curve is averaged too, so a
+  tick says if it compared only the means of two sequences, or had just one result and compared nothing.
 - An estimate disagrees if it lies more than three standard errors from the reference. Samples that hardly vary are
   compared to one part in a thousand instead, since they would otherwise detect the rounding in a numerical model.
 - If nearly all samples are equal, a rare event may not have happened often enough to show in their standard error. A
@@ -26,7 +27,7 @@ samples to tell (?). Unless the values are equal, a tick ends with the rule by w
 - An exploration must find that every property holds, without a warning that makes its result false. It must be
   complete, or cover everything that its `within` predicate allows, in which case the claim states that bound. An
   explanation must have found no counterexample. The tick names the instance, its bounds and any warnings.
-- A result of `stress` must have found nothing. It proves nothing, so it always counts as simulated.
+- A result of `stress` must have no failure and no warning. It proves nothing, so it always counts as simulated.
 
 Each claim also emits a record, from which the book's evidence ledger is built. The record keeps the full description of
 a search and its fairness assumptions, which the tick abbreviates.
@@ -40,7 +41,7 @@ from __future__ import annotations
 
 import math
 import re
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from numbers import Real
 from textwrap import fill
@@ -153,7 +154,7 @@ def claim(what: str, *, unit: str = "", within: float = _USUAL_TOLERANCE, **ways
         record: dict[str, Any] = {"claim": what, "identifier": identifier, "values": words, "verdict": reason}
         if assumptions := _remarks(values, "_notes", "_caveats", "_background"):
             record["assumptions"] = assumptions
-        _show(line, reason, _remarks(values, "_notes", "_caveats"), record)
+        _show(line, reason, [*_remarks(values, "_notes", "_caveats"), *_limitations(ways, values, unit)], record)
     elif stops_at_failures:
         raise AssertionError(f"{line}. {reason}")
     elif mark == "?":
@@ -182,6 +183,22 @@ def _outcome(results: dict[str, Any], values: dict[str, Any], within: float, uni
             outcomes.append(_Outcome("✓", closeness))
     agreement = _Outcome("✓", " or ".join(sorted({reason for _, reason in outcomes if reason})))
     return next((outcome for mark in "✗?" for outcome in outcomes if outcome.mark == mark), agreement)
+
+
+def _limitations(results: dict[str, Any], values: dict[str, Any], unit: str) -> Iterator[str]:
+    """Say where a tick means less than it seems to."""
+    numbers = {way: each.value if isinstance(each, Estimate) else each for way, each in values.items()}
+    numbers = {way: each for way, each in numbers.items() if isinstance(each, Real) and not isinstance(each, bool)}
+    sequences = [way for way in numbers if np.ndim(results[way])]
+    if len(values) == 1:
+        ((way, result),) = results.items()
+        is_checklist = way == "checked" and sequences and np.asarray(result).dtype == bool
+        if (numbers or isinstance(result, str)) and not is_checklist:
+            yield "Nothing was compared, because the claim has only one result."
+    elif len(sequences) > 1 or "predicted" in sequences:
+        yield "Only the means were compared. To compare curves, make a claim for each point."
+    if not unit and numbers and _differ_in_nines(min(numbers.values()), max(numbers.values()), "%"):
+        yield 'If these are availabilities, pass `unit="%"` to compare their downtimes too.'
 
 
 def _side_by_side(values: dict[str, Any], words: dict[str, str]) -> str:
@@ -237,7 +254,7 @@ def _value(way: str, value: Any) -> Any:
         if way != "simulated":
             raise TypeError(f"the result of `stress` must be passed as `simulated`, got it as `{way}`")
         if not value:
-            raise AssertionError("\n".join([str(value), *map(str, value.violations.values())]))
+            raise AssertionError(repr(value))
         return value
     if hasattr(value, "require_holds"):
         return value if _covers_its_bound(value) else value.require_holds()

@@ -285,3 +285,23 @@ def test_a_success_rate_far_above_its_model_is_crossed_although_its_tail_is_belo
     rates = [0.99, 0.99, 0.98, 0.97, 0.96, 0.95, 0.94, 0.93, 0.89, 0.80]
     with pytest.raises(AssertionError, match=r"standard errors apart\.$"):
         claim("successful ballots", predicted=0.66, simulated=rates, within=0.1)
+
+
+@pytest.mark.parametrize(
+    ("ways", "remark"),
+    [
+        ({"predicted": [50, 50.1, 50.3], "simulated": [50.3, 50.1, 50]}, "Only the means"),
+        ({"simulated": [50, 50.1, 50.3], "measured": np.array([50.3, 50.1, 50])}, "Only the means"),
+        ({"predicted": [50, 50.1, 50.2], "measured": 50.1}, "Only the means"),
+        ({"simulated": [False] * 40}, "Nothing was compared"),
+        ({"measured": 3}, "Nothing was compared"),
+        ({"predicted": 99.95, "measured": 97}, "If these are availabilities"),
+        ({"predicted": 50.1, "simulated": [50, 50.1, 50.2]}, ""),
+        ({"checked": [True] * 40}, ""),
+        ({"simulated": True}, ""),
+    ],
+)
+def test_a_tick_says_what_it_did_not_compare(ways: dict, remark: str, capsys: pytest.CaptureFixture[str]) -> None:
+    claim("it", **ways)
+    remarks = [line for line in capsys.readouterr().out.splitlines() if line[0].isalpha()]
+    assert [line[: len(remark)] for line in remarks] == [remark] * bool(remark)

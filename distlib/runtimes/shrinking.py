@@ -253,7 +253,8 @@ def _minimize(play: PlayT, attempt: Callable[[list[Choice]], PlayT | None]) -> P
     """Remove choices from a failing run for as long as `attempt` returns a replay that still fails."""
 
     def without(*places: int) -> PlayT | None:
-        return attempt([choice for place, choice in enumerate(play.taken) if place not in places])
+        removed = set(places)
+        return attempt([choice for place, choice in enumerate(play.taken) if place not in removed])
 
     def without_crash_in(place: int) -> PlayT | None:
         before, choice, later = play.taken[:place], play.taken[place], play.taken[place + 1 :]

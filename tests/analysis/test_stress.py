@@ -408,3 +408,42 @@ def test_a_crash_is_aimed_at_the_one_step_among_many_alike_that_changes_the_disk
     answered = {"answered": lambda world: all(asker.status != "asking" for asker in world.of(Asker))}
     found = stress(nodes, always=one_owner, eventually=answered, crashes=["server"], runs=100, seed=seed)
     assert "one_owner" in found.violations
+
+
+@pytest.mark.parametrize("seed", range(12))
+def test_what_fails_in_every_run_fails_in_stress_and_what_holds_does_not(seed):
+    @dataclass(frozen=True)
+    class Untimed(Arbitrary):
+        """Sets no timers, so that a run has ended exactly when nothing is in flight."""
+
+        def react(self, stimulus):
+            node, effects = super().react(stimulus)
+            return node, tuple(each for each in effects if not isinstance(each, SetTimer))
+
+    nodes = {"a": Untimed(f"{seed}e", ("b", "a")), "b": Untimed(f"{seed}f", ("a",))}
+    options = {"messages": NETWORKS[1 + seed % 2]}
+    worlds = worlds_seen_by(explore, nodes, **options)
+    states, endings = {world[:2] for world in worlds}, {world[:2] for world in worlds if not world[-1]}
+    start = {tuple(nodes.items())}
+    some = {*Random(seed).sample(sorted(states, key=str), len(states) // 2)}
+
+    def passes(kind, allowed):
+        return stress(nodes, **{kind: lambda world: tuple(world.nodes.items()) in allowed}, runs=8, **options)
+
+    assert passes("always", states)
+    assert not passes("always", states - endings)
+    assert passes("eventually", endings)
+    assert passes("eventually", endings | some | start)
+    assert not passes("eventually", (start | some) - endings if start - endings else set())
+
+
+def test_half_of_the_runs_spare_a_majority_and_the_others_need_not():
+    survivors = []
+
+    def count_survivors(world):
+        survivors.append(len(world.of(Doorman)))
+        return True
+
+    stress(dict.fromkeys("abcd", Doorman()), eventually=count_survivors, crashes=[*"abcd"], repair=False, runs=200)
+    majorities = sum(count >= 3 for count in survivors[-200:])
+    assert 150 < majorities < 200

@@ -3,6 +3,9 @@
 Independent faults rarely produce the runs that break a quorum protocol, because those need several leaders in a row,
 each heard by a different few nodes. In a turn, one node exchanges a few rounds of messages with a bare majority, or
 with one node fewer, while every other message waits.
+
+The probabilities are heuristics, which `benchmarks/random_search.py` measures. Most are drawn for each run from a low
+and a high value, because a fault that exposes one bug can hide another. Listing a value twice makes it twice as likely.
 """
 
 from __future__ import annotations
@@ -24,11 +27,16 @@ class Adversary:
         self.waiting: dict[tuple[str, str], list[Letter]] = defaultdict(list)
         self.old: dict[str, list[Letter]] = defaultdict(list)  # by target, the messages that may arrive late or again
         self.left_out: set[str] = set()  # the nodes that missed the latest round
-        self.strangers: set[tuple[type, type]] = set()  # the first class's timers aren't for calling the second
+        self.non_clients: set[tuple[type, type]] = set()  # the first class's timers don't send requests to the second
         self.weights = dict.fromkeys(self.names, 1.0)  # A node that has been heard tends to lead again.
-        self.eagerness = {kind: run.pick(0, 0, 0.3, 1) for kind in self.kinds.values()}
-        self.shortfall, self.regrouping, self.alternating = run.pick(0.3, 0.6), run.pick(0.2, 0.8), run.pick(0.3, 0.9)
-        self.forgetting, self.replaying, self.crashing = run.pick(0.5, 1, 1), run.pick(0, 0.2, 0.7), run.pick(0, 0, 0.3)
+        # The probability that:
+        self.timeout_rates = {kind: run.pick(0, 0, 0.3, 1) for kind in self.kinds.values()}  # a listener's timer fires
+        self.shortfall = run.pick(0.3, 0.6)  # the next round is one node short of a majority
+        self.regrouping = run.pick(0.2, 0.8)  # the next round has a new group
+        self.alternating = run.pick(0.3, 0.9)  # a turn prefers the nodes that missed the latest round
+        self.forgetting = run.pick(0.5, 1, 1)  # the messages that are waiting when a turn begins are late or lost
+        self.replaying = run.pick(0, 0.2, 0.7)  # a node gets an old message during a round
+        self.crashing = run.pick(0, 0, 0.3)  # the speaker crashes before its turn
         self.most_rounds = run.pick(2, 3, 4)
         run.fresh += run.lies()
         self.collect()
@@ -54,10 +62,11 @@ class Adversary:
         self.wake(speaker, self.crashing if run._machines[speaker].timers else 0.5)
         self.replay(speaker, 0.7, among=4)  # Otherwise a deposed leader would rarely hear the news.
         group = self.majority(speaker, self.left_out if run.chance(self.alternating) else ())
-        rounds, silences, calling, eventual_calling = run.random.randint(1, self.most_rounds), 0, 0, run.pick(0, 0.5, 1)
+        rounds, silences = run.random.randint(1, self.most_rounds), 0
+        request_rate, rate_once_heard = 0, run.pick(0, 0.5, 1)  # Clients wait until the speaker may be the leader.
         while rounds and silences < 3:
-            if self.exchange(speaker, group, calling):
-                rounds, calling, self.left_out = rounds - 1, eventual_calling, {*self.names} - {*group}
+            if self.exchange(speaker, group, request_rate):
+                rounds, request_rate, self.left_out = rounds - 1, rate_once_heard, {*self.names} - {*group}
                 self.weights[speaker] = 8
                 group = self.majority(speaker, () if run.chance(self.regrouping) else group, run.chance(self.shortfall))
             else:
@@ -65,11 +74,11 @@ class Adversary:
                 self.weights[speaker] *= 0.7
                 group = self.majority(speaker) if silences == 2 else group
 
-    def exchange(self, speaker: str, group: list[str], calling: float) -> bool:
+    def exchange(self, speaker: str, group: list[str], request_rate: float) -> bool:
         """Play one round, and return whether the speaker was heard and a node changed."""
         run, before = self.run, self.run.latest.nodes
         for name in group:
-            if self.kinds[name] is not self.kinds[speaker] and run.chance(calling):
+            if self.kinds[name] is not self.kinds[speaker] and run.chance(request_rate):
                 self.call(name, speaker)
         if not any(self.waiting[speaker, name] for name in group):
             self.fire(speaker)
@@ -88,7 +97,7 @@ class Adversary:
         self.wake(speaker, self.crashing / 6)
         group = [name for name in self.names if name == speaker or run.chance(share)]
         for name in group:
-            if run.chance(0.7 if name == speaker else self.eagerness[self.kinds[name]]):
+            if run.chance(0.7 if name == speaker else self.timeout_rates[self.kinds[name]]):
                 self.fire(name)
         for number in range(run.pick(1, 2, 2, 3, 4, 6)):
             for name in group:
@@ -107,10 +116,10 @@ class Adversary:
         """Let a node of another class, such as a client, retry until it reaches the speaker."""
         pair = self.kinds[client], self.kinds[speaker]
         for _ in self.names:
-            if not self.waiting[client, speaker] and pair not in self.strangers:
+            if not self.waiting[client, speaker] and pair not in self.non_clients:
                 self.fire(client)
                 if any(self.waiting[client, name] for name in self.names if self.kinds[name] is pair[0]):
-                    self.strangers.add(pair)
+                    self.non_clients.add(pair)
         self.deliver(client, speaker)
 
     def wake(self, name: str, crash_probability: float = 0) -> None:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from contextlib import suppress
 from dataclasses import replace
 
 from distlib.analysis._stress.run import Failure, RandomRun
@@ -15,35 +16,46 @@ SHRINKING_STEPS = 200_000
 """How many steps may be spent on shrinking one run."""
 
 
+class _OutOfStepsError(Exception):
+    """Shrinking has used up its budget."""
+
+
 def shrunk(run: RandomRun, name: str) -> RandomRun:
     """Return a replay that fails in the same way in fewer steps, or the run itself if none was found."""
     setup, budget = run.setup, SHRINKING_STEPS
     goal = {name: setup.goals[name]} if name in setup.goals else {}
+    shortest: RandomRun | None = None
 
     def attempt(choices: list[Choice], patience: int = 2 * setup.usual_steps + 100) -> RandomRun | None:
-        nonlocal budget
+        nonlocal budget, shortest
+        budget -= len(choices) * (len(choices) // 1_000)  # A long replay also has many messages to search through.
         if budget <= 0:
-            return None
+            raise _OutOfStepsError
         replay = RandomRun(setup, run.seed)
-        replay.crash_rate = 0  # The choices contain the crashes.
+        replay.crash_rate, replay.doomed = 0, run.doomed  # The choices contain the crashes.
         try:
             replay.check()
             for choice in choices:
                 replay.take(choice)
-            is_missed = goal and Storm(replay, has_faults=False).reach(goal, patience) and name not in replay.seen
+            is_same = goal and Storm(replay, has_faults=False).reach(goal, patience) and name not in replay.seen
         except Failure as failure:
-            return replay if failure.name == name else None
-        finally:
-            budget -= len(replay.taken)
-        del replay.taken[replay.calm_from :]
-        return replay if is_missed else None
+            is_same = failure.name == name
+        budget -= len(replay.taken)
+        if not is_same:
+            return None
+        if goal:
+            del replay.taken[replay.calm_from :]
+        shortest = replay
+        return replay
 
     _, choices = choices_of(trace_of(run, (run.calm_from or 0) + setup.usual_steps if goal else len(run.taken)))
-    if not (shortest := attempt(choices)):
-        return run
-    shortest, budget = _minimize(shortest, attempt), SHRINKING_STEPS
-    # The attempts were impatient, so a goal that they missed has to be given its full time.
-    return attempt(shortest.taken, setup.patience_steps) or run
+    with suppress(_OutOfStepsError):
+        if first := attempt(choices):
+            _minimize(first, attempt)
+    if shortest and goal:  # The attempts were impatient, so a goal that they missed has to be given its full time.
+        budget = SHRINKING_STEPS
+        return attempt(shortest.taken, setup.patience_steps) or run
+    return shortest or run
 
 
 def trace_of(run: RandomRun, steps: int) -> Trace:

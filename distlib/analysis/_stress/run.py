@@ -2,14 +2,17 @@
 
 from __future__ import annotations
 
-from collections import Counter, defaultdict
+from collections import Counter, defaultdict, deque
 from collections.abc import Callable, Hashable, Mapping, Sequence
 from dataclasses import dataclass, field
+from math import ceil
+from operator import is_
 from random import Random
 from typing import Any, TypeAlias
 
+from distlib.analysis._stress.coverage import Coverage
+from distlib.analysis._stress.guards import Guards
 from distlib.node import AnyNode, Effects, Save, Step, World
-from distlib.runtimes._claims import is_boolean
 from distlib.runtimes._effects import UNCOUNTED
 from distlib.runtimes.equality import Exactly
 from distlib.runtimes.explorer.timing import Timing
@@ -20,11 +23,13 @@ from distlib.runtimes.validation import Network, require_step
 Claims: TypeAlias = Mapping[str, Callable[..., bool]]
 Letter: TypeAlias = tuple[str, str, Any, int | None]
 """A message's source, target and contents, and the number of the event that sent it, which a lie doesn't have."""
+WriteKind: TypeAlias = tuple[Hashable, tuple[bool, ...]]
+"""The shape of a step that changes a disk, and whether each of its first two changes is forced."""
 
 
 @dataclass
 class Setup:
-    """The arguments of `stress`, and what a run without faults has shown about the protocol."""
+    """The arguments of `stress`, and what the runs so far have shown about the protocol."""
 
     nodes: Mapping[str, AnyNode]
     invariants: Claims
@@ -36,8 +41,13 @@ class Setup:
     repair: bool
     messages: Network
     timing: Timing | None
+    guards: Guards
+    coverage: Coverage = field(default_factory=Coverage)
+    is_calibrated: bool = False
     usual_steps: int = 0
-    patience_steps: int = 20_000
+    whole_steps: int = 0  # the length of the run without faults, if it ended by itself and not because of a goal
+    patience_steps: int = 0  # how long a goal may take after the faults
+    writes: dict[WriteKind, float] = field(default_factory=dict)  # about how many of each kind a run reaches
     timer_seconds: Sequence[float] = (1.0,)
     shapes: Counter[Hashable] = field(default_factory=Counter)
 
@@ -49,25 +59,25 @@ class Failure(Exception):
         self.name, self.error = name, error
 
 
-def holds(name: str, claim: Callable[..., bool], *worlds: World) -> bool:
-    """Evaluate a claim, and insist on an answer that is a boolean."""
-    answer = claim(*worlds)
-    if not is_boolean(answer):
-        raise TypeError(f'"{name}" must return True or False, got {answer!r}')
-    return answer
-
-
 class RandomRun(Play):
     """A run whose clocks, boots and random choices depend only on its seed. Its steps may raise `Failure`."""
 
+    sampled_steps = 2
+    """How many of the latest steps are kept for `Guards.probe`."""
+
     def __init__(self, setup: Setup, seed: str) -> None:
+        self.holds = setup.guards.holds
+        self.sample: deque[tuple[World, World]] = deque(maxlen=self.sampled_steps)
         self.setup, self.seed, self.random = setup, seed, Random(seed)
         self.now, self.times = 0.0, [0.0]
         drift, longest = setup.timing.drift if setup.timing else 0.1, max(setup.timer_seconds)
         self.rates = {name: 1 + drift * self.pick(-1, 1, self.random.uniform(-1, 1)) for name in setup.nodes}
         self.skews = {name: self.pick(0, 1, 10) * longest * self.random.random() for name in setup.nodes}
         self.doomed = {name for name in setup.nodes if not setup.repair and self.chance(0.5)}  # never to restart
-        self.crash_rate = self.pick(0, 0.1, 0.5, 1) if setup.usual_steps else 0
+        self.crash_rate = self.pick(0, 0.1, 0.5, 1) if setup.is_calibrated else 0
+        self.writes: Counter[WriteKind] = Counter()  # the steps that changed a disk, by kind
+        self.fatal_write: tuple[Hashable, int] | None = None  # the kind and number of one that will end in a crash
+        self.write_crash_rates: dict[Hashable, float] = {}
         self.crash_counts: Counter[str] = Counter()
         self.shapes = Counter(setup.shapes)
         self.is_targeted: dict[Hashable, bool] = defaultdict(lambda: self.chance(0.4))
@@ -96,14 +106,15 @@ class RandomRun(Play):
 
     def check(self, before: World | None = None) -> None:
         """Evaluate the claims in the latest state."""
+        readers, only_messages = self.setup.guards.looks._message_readers, before and _same_nodes(before, self.latest)
         for name, claim in self.setup.invariants.items():
-            if not holds(name, claim, self.latest):
+            if (name in readers or not only_messages) and not self.holds(name, claim, self.latest):
                 raise Failure(name)
         for name, claim in self.setup.step_invariants.items():
-            if before is not None and not holds(name, claim, before, self.latest):
+            if before is not None and not self.holds(name, claim, before, self.latest):
                 raise Failure(name)
         for name, claim in self.setup.watched.items():
-            if name not in self.seen and holds(name, claim, self.latest):
+            if name not in self.seen and self.holds(name, claim, self.latest):
                 self.seen[name] = len(self.taken)
 
     def take(self, choice: Choice, number: int | None = None) -> bool:
@@ -122,6 +133,7 @@ class RandomRun(Play):
         self.times.append(self.now)
         before, self.latest = self.latest, self.world
         if before != self.latest:
+            self.sample.append((before, self.latest))
             self.check(before)
         return True
 
@@ -131,7 +143,7 @@ class RandomRun(Play):
         return self._chosen
 
     def _handle(self, choice: Choice, step: Step[Any], value: Any, cause: int | None) -> None:
-        if not self.setup.usual_steps or not isinstance(step, tuple):  # Checking every step would be slow.
+        if not self.setup.is_calibrated or not isinstance(step, tuple):  # Checking every step would be slow.
             require_step(f"a handler of {choice.node}", step)
         super()._handle(choice, step, value, cause)
 
@@ -145,9 +157,29 @@ class RandomRun(Play):
         lies = [(name, lie.target, lie.message, None) for name, liar in self._liars.items() for lie in liar._sends]
         return [*self.random.sample(lies, round(len(lies) * self.pick(0, 0.3, 0.6, 1, 1)))]
 
+    def spare_majorities(self) -> None:
+        """Let at most a minority of each class of three or more nodes stay down."""
+        for kind in {type(node) for node in self.setup.nodes.values()}:
+            members = [name for name, node in self.setup.nodes.items() if type(node) is kind]
+            if len(members) >= 3:
+                doomed = sorted(self.doomed.intersection(members))
+                Random(self.seed).shuffle(doomed)
+                self.doomed.difference_update(doomed[(len(members) - 1) // 2 :])
+
+    def aim_at_writes(self) -> None:
+        """Spread crashes evenly over the writes. Otherwise they favour rare steps, which come early."""
+        if writes := self.setup.writes:
+            # A single forced save is atomic, so a crash is likelier to harm any other kind of write.
+            weights = [1 if forced == (True,) else 4 for _, forced in writes]
+            (kind,) = self.random.choices([*writes], weights)
+            self.fatal_write = kind, self.random.randint(1, ceil(writes[kind]))
+            self.write_crash_rates = {kind: self.pick(0.5, 1)}
+            self.crash_rate = 0
+
     def may_crash(self, name: str) -> bool:
         counts = self.crash_counts
-        return counts[name] < self.setup.crashes.get(name, 0) and counts.total() < self.setup.total_crashes
+        left = min(self.setup.crashes.get(name, 0) - counts[name], self.setup.total_crashes - counts.total())
+        return left > (1 if self.fatal_write else 0)  # The last crash is kept for that write.
 
     def crash(self, name: str) -> None:
         self.crash_counts[name] += 1
@@ -159,24 +191,64 @@ class RandomRun(Play):
             self.take(Choice(Kind.START, name, self.pick(*self._machines[name].disk)))
 
 
+def _same_nodes(before: World, after: World) -> bool:
+    """Return whether a step changed nothing but the network, so that only claims that read messages can notice it."""
+    is_same = all(map(is_, before.nodes.values(), after.nodes.values())) and len(before.history) == len(after.history)
+    return is_same and all(map(is_, before.saved.values(), after.saved.values()))
+
+
 class _RandomMachine(_Machine):
     """A machine that takes from the run's seed whatever a replayed step doesn't specify."""
 
     play: RandomRun
+    node: AnyNode  # as its latest handler returned it
 
     def survives(self, effects: Effects, cause: int) -> bool:
         # Each run aims its faults at a few shapes of step, and most at the rare ones, such as taking over as leader.
         run = self.play
         kinds = dict.fromkeys([type(getattr(each, "message", each)) for each in effects])
-        changes_disk = Save in kinds and any(type(each) is Save and each.value != self.disk[-1] for each in effects)
-        shape = type(run._nodes[self.name]), changes_disk, *kinds
+        changes = self.disk_changes(effects) if Save in kinds else ()
+        shape = type(run.setup.nodes[self.name]), bool(changes), *kinds
+        self.cover(shape, effects, cause)
         run.shapes[shape] += 1
         run.exposure = run.is_targeted[shape] / run.shapes[shape]
-        if not (run.chance(run.crash_rate * run.exposure) and run.may_crash(self.name)):
+        is_fatal = bool(changes) and self.is_fatal((shape, tuple(changes[:2])))
+        if not ((is_fatal or run.chance(run.crash_rate * run.exposure)) and run.may_crash(self.name)):
             return super().survives(effects, cause)
-        self.effects_until_crash = run.random.randint(0, sum(not isinstance(each, UNCOUNTED) for each in effects))
+        counted = [each for each in effects if not isinstance(each, UNCOUNTED)]
+        self.effects_until_crash = run.random.randint(1 if is_fatal else 0, len(counted))
+        before_saves = [place for place, each in enumerate(counted) if place and type(each) is Save]
+        if is_fatal and run.chance(0.6):  # The worst moment is just before a save, or else after the acknowledgement.
+            self.effects_until_crash = run.pick(*before_saves or [len(counted)])
         super().survives(effects, cause)
         return False
+
+    def disk_changes(self, effects: Effects) -> list[bool]:
+        """Return, for each save that changes the disk, whether it is forced."""
+        saves = [each for each in effects if type(each) is Save]
+        values = self.disk[-1], *(save.value for save in saves)
+        return [save.forced for save, old in zip(saves, values, strict=False) if save.value != old]
+
+    def is_fatal(self, kind: WriteKind) -> bool:
+        """Count a write of a node that may crash, and return whether it should crash in this one."""
+        run = self.play
+        if not (run.setup.total_crashes and run.setup.crashes.get(self.name)):
+            return False
+        run.writes[kind] += 1
+        if run.fatal_write == (kind, run.writes[kind]):
+            run.fatal_write = None
+            return True
+        return kind in run.write_crash_rates and run.chance(run.write_crash_rates[kind])
+
+    def cover(self, shape: Hashable, effects: Effects, cause: int) -> None:
+        """Examine a step if no run has taken a similar one."""
+        setup, event = self.play.setup, self.play._records[cause]
+        _, kind, _, value, _, _, _, after = event
+        assert after is not None
+        before, self.node = setup.nodes[self.name] if kind is Kind.START else self.node, after
+        if (case := (type(before), type(after), kind, type(value), shape)) not in setup.coverage.cases:
+            setup.coverage.cases.add(case)
+            setup.guards.warnings.update(setup.coverage.note(before, event, effects))
 
     def _transmit(self, target: str, message: Any, cause: int | None) -> None:
         super()._transmit(target, message, cause)

@@ -7,7 +7,7 @@ from collections.abc import Callable, Hashable
 from math import inf
 from typing import Any
 
-from distlib.analysis._stress.run import Claims, Letter, RandomRun, holds
+from distlib.analysis._stress.run import Claims, Letter, RandomRun
 from distlib.runtimes.explorer.timing import Timing
 from distlib.runtimes.manual_run import Choice
 from distlib.runtimes.simulator.event_queue import Timeline
@@ -23,6 +23,7 @@ class Storm:
     def __init__(self, run: RandomRun, *, has_faults: bool) -> None:
         self.run, self.has_faults, self.names = run, has_faults, [*run.setup.nodes]
         self.timeline, self.timing = Timeline(record=False), run.setup.timing or Timing(pause=inf)
+        self.last_fault_seconds = self.timing.horizon / (2 if run.setup.goals else 1)
         self.is_lossy, self.shortest_timer = run.setup.messages == "set", min(run.setup.timer_seconds)
         self.usual_delay = run.pick(0.02, 0.1, 0.3) * run.pick(self.shortest_timer, run.pick(*run.setup.timer_seconds))
         self.loss, self.duplication, self.lateness = (run.pick(0, 0, 0.03, 0.2) for _ in range(3))
@@ -40,7 +41,7 @@ class Storm:
 
     def rage(self, steps: int) -> None:
         """Take this many steps with faults, leaving time before the horizon to reach the goals."""
-        while len(self.run.taken) < steps and self.step(self.timing.horizon / (2 if self.run.setup.goals else 1)):
+        while len(self.run.taken) < steps and self.step(self.last_fault_seconds):
             pass
 
     def reach(self, goals: Claims, steps: int) -> str | None:
@@ -49,14 +50,15 @@ class Storm:
         Polling can use up the steps before a long timeout has expired, so until then the run gets ten times as many.
         """
         run, asked, expired = self.run, None, self.run.now + 10 * max(self.run.setup.timer_seconds)
-        self.has_faults, run.crash_rate, run.calm_from = False, 0, len(run.taken)
+        self.has_faults, run.calm_from = False, len(run.taken)
+        run.crash_rate, run.write_crash_rates, run.fatal_write = 0, {}, None
         for name in self.names:
             run.restart(name)
         self.schedule(*self.names)
         while True:
             if asked != run.latest:
                 asked = run.latest
-                goals = {name: goal for name, goal in goals.items() if not holds(name, goal, asked)}
+                goals = {name: goal for name, goal in goals.items() if not run.holds(name, goal, asked)}
             is_late = len(run.taken) - run.calm_from >= (steps if run.now > expired else 10 * steps)
             is_flooded = len(self.timeline.heap) > max(steps, MOST_PENDING_EVENTS)
             if not goals or is_late or is_flooded or not self.step(self.timing.horizon):

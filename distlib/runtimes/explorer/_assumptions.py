@@ -88,47 +88,57 @@ def misread_messages(search: Search, undecided: Mapping[str, Mapping[str, Predic
     space = search.space
     for kind, named in undecided.items():
         for name, claim in named.items():
-            if name not in space.looks._message_readers:
-                continue
-            if space.network == "set" and _changes_when_quiet(search, claim, kind == "always"):
-                result = "would fail" if kind == "always" else "would be reached"
-                yield (
-                    f'Warning: "{name}" {result} if `world.in_flight` were empty, but with messages="set" a message '
-                    'stays there even after it is delivered or lost. Try messages="multiset".'
-                )
-            elif space.network != "fifo" and not compares_states(claim) and _depends_on_order(search, claim):
-                yield f'Warning: "{name}" depends on the order of `world.in_flight`, which is arbitrary.'
+            if name in space.looks._message_readers:
+                names, sample = space.names, search.states[:: len(search.states) // MOST_STATES + 1]
+                sent = tuple((names[source], names[target], message) for source, target, message in space.messages)
+                worlds = (View(space, state) for state in sample)
+                yield from misreading(kind, name, claim, space.network, _emptied(search, claim), worlds, sent)
 
 
-def _changes_when_quiet(search: Search, claim: Predicate, usual: bool) -> bool:
-    """Return whether removing all messages from some state makes the claim differ from its `usual` result."""
+def _emptied(search: Search, claim: Predicate) -> Iterator[tuple[View, ...]]:
+    """Yield the arguments of a claim for the visited states or steps, with all messages removed."""
     space, quiet = search.space, search.space.without_messages
     cases: Iterable[tuple[int, ...]] = ((state,) for state in dict.fromkeys(map(space._own.__and__, search.states)))
     if compares_states(claim):
         early = search.states[: min(search._expanded, MOST_STATES)]
         cases = ((state, quiet(after)) for state in early for after in chain(*space.successors(state)))
     for states in cases:
+        yield tuple(View(space, state) for state in states)
+
+
+def misreading(
+    kind: str,
+    name: str,
+    claim: Predicate,
+    network: str,
+    emptied: Iterable[tuple[View, ...]],
+    worlds: Iterable[View],
+    sent: tuple[Any, ...],
+) -> Iterator[str]:
+    """Warn if an undecided claim waits for a ``"set"`` network to empty, or depends on the order of the messages.
+
+    `emptied` are its arguments without messages, `worlds` a sample of the states, and `sent` every known message.
+    """
+    usual = kind == "always"
+    for case in emptied if network == "set" else ():
         with suppress(Exception):  # the claim needn't be defined in such a state
-            if claim(*map(space.world, states)) != usual and (usual or not claim(_with_messages(search, states[0]))):
-                return True
-    return False
-
-
-def _with_messages(search: Search, quiet: int) -> View:
-    """Return a state with these local states in which every message that can be sent is in flight."""
-    space = search.space
-    every = tuple((space.names[source], space.names[target], sent) for source, target, sent in space.messages)
-    return View(space, quiet, in_flight=every)
-
-
-def _depends_on_order(search: Search, claim: Predicate) -> bool:
-    """Return whether reversing the messages in flight changes the claim's result in a sample of the states."""
-    space = search.space
-    for state in search.states[:: len(search.states) // MOST_STATES + 1]:
+            if claim(*case) != usual and (usual or not claim(with_messages(case[0], sent))):
+                result = "would fail" if usual else "would be reached"
+                yield (
+                    f'Warning: "{name}" {result} if `world.in_flight` were empty, but with messages="set" a message '
+                    'stays there even after it is delivered or lost. Try messages="multiset".'
+                )
+                return
+    for world in worlds if network != "fifo" and not compares_states(claim) else ():
         with suppress(Exception):
-            if claim(space.world(state)) != claim(View(space, state, in_flight=space.in_flight(state)[::-1])):
-                return True
-    return False
+            if claim(world) != claim(with_messages(world, world._space.in_flight(world._state)[::-1])):
+                yield f'Warning: "{name}" depends on the order of `world.in_flight`, which is arbitrary.'
+                return
+
+
+def with_messages(world: View, in_flight: tuple[Any, ...]) -> View:
+    """Return the same state with other messages in flight."""
+    return View(world._space, world._state, in_flight=in_flight)
 
 
 def sends_before_saving(space: Space) -> bool:

@@ -10,6 +10,7 @@ from __future__ import annotations
 import sys
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass
+from types import UnionType
 from typing import Any, Protocol
 
 from distlib.node import Complete, Effect, Invoke, Node, NodeT, World
@@ -30,8 +31,10 @@ class _MessagesOf:
 class Looks:
     """Records what the claims read, in particular node names and classes that don't exist."""
 
-    def __init__(self, nodes: Mapping[str, Any]) -> None:
+    def __init__(self, nodes: Mapping[str, Any], *, _raises: bool = True) -> None:
         self._nodes = nodes
+        self._raises = _raises
+        """Whether a class that was redefined is an error, rather than a warning."""
         # A subclass that inherits the constructor of `dict` is several times cheaper to instantiate than `Named`.
         self._named = type("Named", (Named,), {"__slots__": (), "__init__": dict.__init__, "_looks": self})
         self._message_readers: set[str] = set()
@@ -59,22 +62,31 @@ class Looks:
         """Record that a claim asked for an unknown name, or for a class of which no node is up."""
         if wanted in self.in_vain or (isinstance(wanted, type) and self._has(wanted)):
             return
-        if older := [name for name, node in self._nodes.items() if _is_of_older(type(node), wanted)]:
-            are = "is still an instance" if len(older) == 1 else "are still instances"
-            raise TypeError(
-                f"`{wanted.__name__}` was redefined when its cell was run again, but {join(older)} {are} of the old "
-                "class. Rerun the cell that creates the nodes"
-            )
+        if self._raises and (advice := self._redefined(wanted)):
+            raise TypeError(advice)
         self.in_vain[wanted] = self.asking
+
+    def _redefined(self, wanted: Any) -> str:
+        """Say which cell to rerun if some nodes belong to an earlier definition of a class, or return ""."""
+        if not (older := [name for name, node in self._nodes.items() if _is_of_older(type(node), wanted)]):
+            return ""
+        are = "is still an instance" if len(older) == 1 else "are still instances"
+        return (
+            f"`{wanted.__name__}` was redefined when its cell was run again, but {join(older)} {are} of the old "
+            "class. Rerun the cell that creates the nodes"
+        )
 
     def told(self, kinds: set[type], is_history_empty: bool) -> tuple[str, ...]:
         """Return a warning for each claim that may hold vacuously. `kinds` are the node classes that occurred."""
         told = []
         for wanted, claim in self.in_vain.items():
-            if not isinstance(wanted, type):
+            if not _is_class(wanted):
                 told.append(f'Warning: "{claim}" refers to {wanted!r}, but there is no node with that name.')
+            elif advice := self._redefined(wanted):
+                told.append(f"Warning: {advice}.")
             elif not any(issubclass(kind, wanted) for kind in kinds):
-                told.append(f'Warning: "{claim}" refers to nodes of class {wanted.__name__}, but there never were any.')
+                name = getattr(wanted, "__name__", wanted)
+                told.append(f'Warning: "{claim}" refers to nodes of class {name}, but there never were any.')
         if self.history_reader and is_history_empty:
             told.append(f'Warning: "{self.history_reader}" reads the history, but no node ever returned `Invoke`.')
         return tuple(told)
@@ -91,6 +103,11 @@ class Looks:
 
     def _has(self, kind: type) -> bool:
         return any(isinstance(node, kind) for node in self._nodes.values())
+
+
+def _is_class(wanted: Any) -> bool:
+    """Return whether a claim asked for one or more classes, as `isinstance` accepts them, rather than for a name."""
+    return all(map(_is_class, wanted)) if isinstance(wanted, tuple) else isinstance(wanted, type | UnionType)
 
 
 def _is_of_older(kind: type, wanted: Any) -> bool:

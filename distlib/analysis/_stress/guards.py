@@ -1,0 +1,93 @@
+"""Evaluate claims through the model checker's `View`, so that both searches notice the same vacuous claims."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import suppress
+from functools import lru_cache
+from operator import attrgetter
+from typing import Any
+
+from distlib.node import AnyNode, NodeT, World
+from distlib.runtimes._claims import compares_states, is_boolean
+from distlib.runtimes.explorer._assumptions import misreading, with_messages
+from distlib.runtimes.explorer.world_view import Looks, View
+from distlib.runtimes.validation import Network
+
+_is_subclass = lru_cache(maxsize=256)(issubclass)  # which is slow for abstract classes
+
+
+class Guards:
+    """Stands in for the state space behind a `View`. Its states are ordinary worlds, which need no unpacking."""
+
+    records_history = True
+    in_flight: Any = attrgetter("in_flight")
+    history: Any = attrgetter("history")
+
+    def __init__(self, nodes: Mapping[str, AnyNode], network: Network) -> None:
+        self.looks, self.names, self.network = Looks(nodes, _raises=False), sorted(nodes), network
+        self.listed: tuple[Any, Any, list[Any]] = None, None, []
+        self.warnings: set[str] = set()
+        self.excuses: dict[str, Sequence[Any]] = {}
+        """For each invariant that fails on an empty network, the messages that have always satisfied it alone."""
+        self.misreadings: dict[str, list[str]] = {}
+
+    def nodes(self, state: Any) -> dict[str, Any]:
+        return self.looks.name(state.nodes)
+
+    def nodes_of(self, kind: type[NodeT], state: Any) -> list[NodeT]:
+        # Claims ask for the same class again and again.
+        if self.listed[0] is not state or self.listed[1] is not kind:
+            nodes = map(state.nodes.get, self.names)
+            self.listed = state, kind, [node for node in nodes if _is_subclass(type(node), kind)]
+        return [*self.listed[2]]
+
+    def saved(self, state: Any) -> dict[str, Any]:
+        return self.looks.name(state.saved)
+
+    def view(self, world: Any) -> View:
+        return View(self, world)
+
+    def holds(self, name: str, claim: Callable[..., bool], *worlds: World) -> bool:
+        """Evaluate a claim, and insist on an answer that is a boolean."""
+        self.looks.asking = name
+        answer = claim(*map(self.view, worlds))
+        if answer is not True and not is_boolean(answer):
+            raise TypeError(f'"{name}" must return True or False, got {answer!r}')
+        return answer
+
+    def probe(self, kind: str, claims: Mapping[str, Callable[..., bool]], steps: Sequence[tuple[World, World]]) -> None:
+        """Try undecided claims on these steps with other messages in flight, and warn if they misread the network."""
+        for name in sorted(claims.keys() & self.looks._message_readers) if steps else ():
+            claim, self.looks.asking = claims[name], name
+            cases = [[*map(self.view, step)] for step in steps]
+            cases = cases if compares_states(claim) else [case[1:] for case in cases]
+            emptied = [(*before, with_messages(after, ())) for *before, after in cases]
+            sent = steps[-1][1].in_flight
+            if kind == "always" and self.network == "set":
+                self.narrow_excuses(name, claim, cases)
+            if not self.misreadings.get(name):
+                self.misreadings[name] = [*misreading(kind, name, claim, self.network, emptied, (), sent)]
+            self.warnings.update(misreading(kind, name, claim, self.network, (), cases[-1][-1:], sent))
+
+    def narrow_excuses(self, name: str, invariant: Callable[..., bool], cases: list[list[View]]) -> None:
+        """Tell an invariant that waits for an empty network from one that reads it as a record of what was sent.
+
+        Both fail without messages, but only the first is satisfied for ever by a single old message.
+        """
+        for case in cases:
+            if self.excuses.get(name, True) and _fails_with((), invariant, *case):
+                known = self.excuses.get(name, case[-1].in_flight)
+                self.excuses[name] = [each for each in known if not _fails_with((each,), invariant, *case)]
+
+    def doubts(self) -> Iterator[str]:
+        """Yield the warnings so far, apart from those that `looks` has."""
+        for name, warnings in self.misreadings.items():
+            yield from warnings if self.excuses.get(name, True) else ()
+        yield from sorted(self.warnings)
+
+
+def _fails_with(in_flight: tuple[Any, ...], invariant: Callable[..., bool], *worlds: View) -> bool:
+    with suppress(Exception):  # the claim needn't be defined in such a state
+        return not invariant(*worlds[:-1], with_messages(worlds[-1], in_flight))
+    return False
