@@ -186,6 +186,12 @@ def test_a_failing_assert_shows_the_last_steps_and_where_the_others_are():
     assert ".violations['low']" in advice
 
 
+def test_a_finding_survives_a_message_and_a_label_that_cannot_be_printed(monkeypatch):
+    monkeypatch.setattr(Put, "__str__", None)
+    monkeypatch.setattr(Backup, "label", None)
+    assert "3  b: deliver" in repr(stress(NODES, always=lambda world: world.nodes["b"].value < 2))
+
+
 def test_an_interrupt_during_shrinking_keeps_the_finding(monkeypatch):
     def interrupt(*arguments):
         raise KeyboardInterrupt

@@ -9,7 +9,7 @@ from itertools import groupby
 from textwrap import fill
 
 from distlib.node import World
-from distlib.runtimes.trace import Kind, Trace, told
+from distlib.runtimes.trace import Event, Kind, Trace, told
 
 MOST_LINES = 20
 """How many steps or nodes a failure lists."""
@@ -63,7 +63,7 @@ def step_lines(trace: Trace, first: int, last: int) -> Iterator[str]:
     for (step, name), group in groupby(shown, key=lambda event: (event.time_seconds, event.node)):
         events = [*group]
         states = [event.state for event in events if event.state is not None or event.kind is Kind.CRASH]
-        line = f" {step:4.0f}  {name}: {'; '.join(_cut(told(event)) for event in events)}"
+        line = f" {step:4.0f}  {name}: {'; '.join(map(_described, events))}"
         with suppress(Exception):  # A label needn't work in a broken state, and must not cost us the finding.
             if states and states[-1] is not None and (label := states[-1].label()):
                 line += f" [{label if isinstance(label, str) else label[0]}]"
@@ -79,6 +79,12 @@ def state_lines(world: World) -> Iterator[str]:
         yield f"  {name} is down" if node is None else f"  {name}: {type(node).__name__}({values})"
     if len(world.nodes) > MOST_LINES:
         yield f"  … and {len(world.nodes) - MOST_LINES:,} more"
+
+
+def _described(event: Event) -> str:
+    with suppress(Exception):  # A faulty `__str__` of a message must not cost us the finding.
+        return _cut(told(event))
+    return event.kind.value
 
 
 def _cut(text: str) -> str:

@@ -13,6 +13,6 @@ CONTROLS = {
     "whole-job": [
         Swap("Coordinator", task_recovery.TrustingCoordinator, breaks="finished"),
         Patch(Worker.on_count, "if node.missing else", "if False else", breaks="bills use every count"),
-        Patch(Store.on_start, "saved or Map()", "Map()", breaks="one bill each"),
+        Patch(Store.on_start, "saved or Map()", "Map()", breaks="bills are final"),
     ],
 }
