@@ -57,7 +57,9 @@ class Adversary:
         run = self.run
         if self.is_lossy and run.chance(self.forgetting):
             for (_, target), letters in self.waiting.items():
-                self.old[target] = sorted(self.old[target] + letters, key=lambda letter: letter[3] or 0)
+                self.old[target] += letters
+            for target in {target for _, target in self.waiting}:
+                self.old[target].sort(key=lambda letter: letter[3] or 0)
             self.waiting.clear()
         self.wake(speaker, self.crashing if run._machines[speaker].timers else 0.5)
         self.replay(speaker, 0.7, among=4)  # Otherwise a deposed leader would rarely hear the news.

@@ -38,7 +38,7 @@ class Coverage:
         _, kind, _, value, source, _, _, after = event
         ran = self.handlers.setdefault(type(node), set())
         self.classes.add(type(after))
-        ran |= {HANDLERS[kind].lstrip("_"), *([handler_of(type(value))] if kind is Kind.DELIVER else [])}
+        ran |= {HANDLERS[kind].lstrip("_"), *([handler_of(value.__class__)] if kind is Kind.DELIVER else [])}
         self.sent |= {type(each.message) for each in effects if isinstance(each, Send)}
         self.has_history |= any(isinstance(each, Invoke) for each in effects)
         stimulus = value if kind in RESULT_HANDLERS else (source, value) if kind is Kind.DELIVER else (value,)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
-from functools import lru_cache
+from functools import lru_cache, partial
 from operator import attrgetter
 from typing import Any
 
@@ -26,6 +26,7 @@ class Guards:
 
     def __init__(self, nodes: Mapping[str, AnyNode], network: Network) -> None:
         self.looks, self.names, self.network = Looks(nodes, _raises=False), sorted(nodes), network
+        self.view: Callable[[Any], View] = partial(View, self)
         self.listed: tuple[Any, Any, list[Any]] = None, None, []
         self.warnings: set[str] = set()
         self.excuses: dict[str, Sequence[Any]] = {}
@@ -39,14 +40,11 @@ class Guards:
         # Claims ask for the same class again and again.
         if self.listed[0] is not state or self.listed[1] is not kind:
             nodes = map(state.nodes.get, self.names)
-            self.listed = state, kind, [node for node in nodes if _is_subclass(type(node), kind)]
+            self.listed = state, kind, [node for node in nodes if _is_subclass(node.__class__, kind)]
         return [*self.listed[2]]
 
     def saved(self, state: Any) -> dict[str, Any]:
         return self.looks.name(state.saved)
-
-    def view(self, world: Any) -> View:
-        return View(self, world)
 
     def holds(self, name: str, claim: Callable[..., bool], *worlds: World) -> bool:
         """Evaluate a claim, and insist on an answer that is a boolean."""

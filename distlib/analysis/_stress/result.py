@@ -74,7 +74,7 @@ def state_lines(world: World) -> Iterator[str]:
     """Yield a line for each node. Each field is shortened separately, so that a long log can't hide a commit index."""
     yield "It ended in this state:"
     for name, node in [*world.nodes.items()][:MOST_LINES]:
-        parts = [each.name for each in fields(node) if each.repr] if is_dataclass(node) else []
+        parts: list[str] = [each.name for each in fields(node) if each.repr] if is_dataclass(node) else []
         values = ", ".join(f"{part}={_cut(repr(getattr(node, part)))}" for part in parts)
         yield f"  {name} is down" if node is None else f"  {name}: {type(node).__name__}({values})"
     if len(world.nodes) > MOST_LINES:

@@ -6,7 +6,6 @@ from collections import Counter, defaultdict, deque
 from collections.abc import Callable, Hashable, Mapping, Sequence
 from dataclasses import dataclass, field
 from math import ceil
-from operator import is_
 from random import Random
 from typing import Any, TypeAlias
 
@@ -89,7 +88,7 @@ class RandomRun(Play):
         self._ever_sent: tuple[tuple[str, str, Any], ...] = ()
         self._chosen: int | None = None
         super().__init__(setup.nodes, messages=setup.messages, _machine=_RandomMachine)
-        self.latest = self.world
+        self.latest, self.only_messages_changed = self.world, False
 
     def pick(self, *options: Any) -> Any:
         return self.random.choice(options)
@@ -97,18 +96,23 @@ class RandomRun(Play):
     def chance(self, probability: float) -> bool:
         return self.random.random() < probability
 
-    @property
-    def world(self) -> World:
+    def world_after(self, name: str) -> World:
+        """Return the state after a step of this node. It shares every unchanged part with the previous state."""
+        old, node, durable = self.latest, self._nodes[name], self._machines[name].disk[0]
+        nodes = old.nodes if old.nodes[name] is node else dict(self._nodes)
+        saved = old.saved if old.saved[name] is durable else {**old.saved, name: durable}
+        history = old.history if len(old.history) == len(self._history) else tuple(self._history)
         # As in the model checker, the default network holds every message that was ever sent.
         in_flight = self._ever_sent if self._messages == "set" else tuple(self._flying.values())
-        saved = {name: machine.disk[0] for name, machine in self._machines.items()}
-        return World(dict(self._nodes), saved, in_flight, tuple(self._history))
+        self.only_messages_changed = nodes is old.nodes and saved is old.saved and history is old.history
+        is_same = self.only_messages_changed and in_flight is old.in_flight
+        return old if is_same else World(nodes, saved, in_flight, history)
 
     def check(self, before: World | None = None) -> None:
-        """Evaluate the claims in the latest state."""
-        readers, only_messages = self.setup.guards.looks._message_readers, before and _same_nodes(before, self.latest)
+        """Evaluate the claims in the latest state, except the invariants that can't see what has changed."""
+        readers = self.setup.guards.looks._message_readers
         for name, claim in self.setup.invariants.items():
-            if (name in readers or not only_messages) and not self.holds(name, claim, self.latest):
+            if (name in readers or not self.only_messages_changed) and not self.holds(name, claim, self.latest):
                 raise Failure(name)
         for name, claim in self.setup.step_invariants.items():
             if before is not None and not self.holds(name, claim, before, self.latest):
@@ -131,8 +135,8 @@ class RandomRun(Play):
                 self._record(choice.event, choice.node, choice.subject, choice.source, self._chosen, state=node)
             raise Failure(f"{choice.node} raises {type(error).__name__}", error) from None
         self.times.append(self.now)
-        before, self.latest = self.latest, self.world
-        if before != self.latest:
+        before, self.latest = self.latest, self.world_after(choice.node)
+        if before is not self.latest and before != self.latest:
             self.sample.append((before, self.latest))
             self.check(before)
         return True
@@ -191,12 +195,6 @@ class RandomRun(Play):
             self.take(Choice(Kind.START, name, self.pick(*self._machines[name].disk)))
 
 
-def _same_nodes(before: World, after: World) -> bool:
-    """Return whether a step changed nothing but the network, so that only claims that read messages can notice it."""
-    is_same = all(map(is_, before.nodes.values(), after.nodes.values())) and len(before.history) == len(after.history)
-    return is_same and all(map(is_, before.saved.values(), after.saved.values()))
-
-
 class _RandomMachine(_Machine):
     """A machine that takes from the run's seed whatever a replayed step doesn't specify."""
 
@@ -210,8 +208,8 @@ class _RandomMachine(_Machine):
         changes = self.disk_changes(effects) if Save in kinds else ()
         shape = type(run.setup.nodes[self.name]), bool(changes), *kinds
         self.cover(shape, effects, cause)
-        run.shapes[shape] += 1
-        run.exposure = run.is_targeted[shape] / run.shapes[shape]
+        count = run.shapes[shape] = run.shapes.get(shape, 0) + 1
+        run.exposure = run.is_targeted[shape] / count
         is_fatal = bool(changes) and self.is_fatal((shape, tuple(changes[:2])))
         if not ((is_fatal or run.chance(run.crash_rate * run.exposure)) and run.may_crash(self.name)):
             return super().survives(effects, cause)
@@ -246,7 +244,8 @@ class _RandomMachine(_Machine):
         _, kind, _, value, _, _, _, after = event
         assert after is not None
         before, self.node = setup.nodes[self.name] if kind is Kind.START else self.node, after
-        if (case := (type(before), type(after), kind, type(value), shape)) not in setup.coverage.cases:
+        # Hashing a member of an enum is slow, hence `id`.
+        if (case := (type(before), type(after), id(kind), type(value), shape)) not in setup.coverage.cases:
             setup.coverage.cases.add(case)
             setup.guards.warnings.update(setup.coverage.note(before, event, effects))
 

@@ -28,7 +28,7 @@ CONTROLS = {
             "if False:\n            return self, ()\n",
             breaks="well informed",
         ),
-        Edit("if fetch != self.fetch().message:", "if False:", breaks="on two disks"),
+        Edit("if fetch != self.fetch().message:", "if False:", breaks="logs follow leaders"),
         Edit("if len(self.isr) >= self.min_isr else", "if True else", breaks="on two disks"),
         Edit("if epoch <= self.epoch:", "if epoch == self.epoch:", breaks="no way back"),
         Edit(

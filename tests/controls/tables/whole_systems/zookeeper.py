@@ -37,7 +37,7 @@ CONTROLS = {
         Edit("synced=self.epoch, log=log", "log=log", breaks="promises kept"),
         Edit("sent.epoch != self.epoch or ", "", breaks="promises made"),
         Edit("phase=phase, replies=Map())", "phase=phase)", breaks="raises TypeError"),
-        Edit("(Save(node.disk()), *effects)", "(*effects, Save(node.disk()))", breaks="promises made"),
+        Edit("(Save(node.disk()), *effects)", "(*effects, Save(node.disk()))", breaks="nothing lost"),
         Edit("max(self.elected_in, self.epoch + 1)", "self.synced + 1", breaks="caught up"),
     ],
 }
