@@ -46,6 +46,8 @@ CORRECTED_IN_EVERY_RELEASE = {
 STATES = re.compile(r"(\d[\d,]*)(?=\s+(?:\w+\s+)?states)")
 TOLERANCE = re.compile(r"\s+\(within\s+(?:[\d.]+\s+%|sampling\s+error|3\s+standard\s+errors)\)")
 """The rule that gave a tick, which releases left out or worded differently. Up to 0.8.0, its percentage was wrong."""
+FINDING_RUN = re.compile(r", found in run [\d,]+")
+"""Which run of `stress` finds a bug may change between releases."""
 
 todays_notebooks = cache(notebooks)
 
@@ -94,6 +96,7 @@ def change(released: Cells, number: int, now: str, release: str = "") -> str:
     if release == "0.4.0":  # 0.5.0 corrected several protocols, which changed their numbers of states
         was, now = STATES.sub("all", was), STATES.sub("all", now)
     was, now = TOLERANCE.sub("", was), TOLERANCE.sub("", now)
+    was, now = FINDING_RUN.sub("", was), FINDING_RUN.sub("", now)
     found = change_in_meaning(was, now, [source for source, _ in released[: number + 1]])
     return f"{source}\n{found}\n--- released\n{was}\n--- today\n{now}" if found else ""
 

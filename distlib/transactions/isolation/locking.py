@@ -125,4 +125,5 @@ class WaitDie(Locking):
 
 def no_deadlock(world: World) -> bool:
     """The wait-for graph has no cycle."""
-    return not any(client in node.waits_for(client) for node in world.of(Locking) for client in node.queue())
+    locking = [node for node in world.of(Database) if isinstance(node, Locking)]
+    return not any(client in node.waits_for(client) for node in locking for client in node.queue())
