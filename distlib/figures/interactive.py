@@ -280,6 +280,8 @@ class Interactive(Shown):
                 frame = self._drawn(settings)
                 shown = self._figure(frame, frame.drawing.height, frame.summary)
             except Exception as error:  # A typed value may lie outside the model's domain.
+                if not picture.value:  # The first picture uses the defaults, so this is a bug.
+                    raise
                 chosen = ", ".join(f"{dial.title} = {dial.words(settings[dial.name])}" for dial in self.dials)
                 shown = escape(f"There is no picture for {chosen}. {type(error).__name__}: {error}")
             picture.value = f'<p role="status">{escape(note)}</p>{shown}' if note else shown
