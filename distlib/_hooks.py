@@ -86,6 +86,8 @@ EXPLORE = Hook()
 """For `explore`."""
 SPACETIME = Hook()
 """For `spacetime`."""
+PORTABLE_FIGURE = Hook()
+"""For packing a displayed figure's drawing into an image."""
 DIAL_FIGURE = Hook()
 """For the HTML of a figure with dials."""
 DIAL_LABEL = Hook()

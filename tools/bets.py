@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable
+from itertools import takewhile
 from typing import Any
 
 import nbformat
@@ -16,15 +17,20 @@ ANSWER = """\
 ### The answer
 
 Enter your guess as `my_bet` and run all the cells above. Then click the arrow to expand this section."""
+SEQUEL = """\
+### A closer look
+
+This section builds on the answer, so place your bet first. Then run its cells to see their results."""
 
 HINT = "write your number here"
 
 
-def waiting(cells: Iterable[Any], answer: str = ANSWER, hint: str = HINT) -> list[Any]:
+def waiting(cells: Iterable[Any], answer: str = ANSWER, hint: str = HINT, sequel: str = SEQUEL) -> list[Any]:
     """Return a notebook's cells with the answer to each bet hidden until the reader asks for it.
 
     The outputs are removed, because JupyterLab shows the first line even of a collapsed output. The explanation goes
-    under a collapsed heading, which ends at the next section or subsection.
+    under a collapsed heading, which ends at the next section or subsection. If that would hide a model or an
+    experiment, the heading `sequel` ends it earlier.
     """
     told: list[Any] = []
     bets = 0
@@ -42,4 +48,22 @@ def waiting(cells: Iterable[Any], answer: str = ANSWER, hint: str = HINT) -> lis
                 told.append(nbformat.v4.new_markdown_cell(answer, id=f"bet-{bets}", metadata={COLLAPSED: True}))
             waits = is_settled = False
         told.append(cell)
+    for heading in [cell for cell in told if cell.source == answer]:
+        _end_early(told, heading, sequel)
     return told
+
+
+def _end_early(cells: list[Any], heading: Any, sequel: str) -> None:
+    """Insert `sequel` before the first model or experiment that an answer's heading would hide."""
+    start = cells.index(heading) + 1
+    hidden = [*takewhile(lambda cell: not cell.source.startswith(("## ", "### ")), cells[start:])]
+    before = [*takewhile(lambda cell: not {"model", "experiment"} & {*cell.metadata.get("tags", ())}, hidden)]
+    if before == hidden:
+        return
+    introduction = max(place for place, cell in enumerate(before) if cell.cell_type == "markdown")
+    end = max(introduction, 1)  # The first cell states the answer, so it stays hidden.
+    for cell in hidden[end:]:
+        # Figures stay, but printed results usually repeat the answer.
+        if any("text/html" not in output.get("data", {}) for output in cell.get("outputs", ())):
+            cell.outputs, cell.execution_count = [], None
+    cells.insert(start + end, nbformat.v4.new_markdown_cell(sequel, id=f"{heading.id}-sequel"))

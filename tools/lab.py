@@ -6,8 +6,8 @@ The reader works in `workbook/`, which git ignores. We keep a pristine copy of e
 `workbook/.jupyter/printed/`, so that we can tell whether the reader has edited it. An unedited chapter is replaced when
 the book has a newer version, whereas an edited one is never overwritten.
 
-We sign each notebook, because figures can follow the theme only in notebooks that are trusted on this machine. We also
-convert collapsible HTML sections to MyST directives, because the MyST extension doesn't render formulas inside HTML.
+We sign each notebook, because figures can follow the theme only in notebooks that are trusted on this machine. In every
+other way it is an ordinary notebook, which needs none of our settings.
 
 Settings and history are also stored in `workbook/.jupyter/`, so that the reader's other Jupyter settings don't affect
 the book. So are the server's secrets, if that disk can keep a file private.
@@ -21,8 +21,10 @@ import platform
 import re
 import secrets
 import sys
+from collections.abc import Collection
 from functools import cache, partial
 from importlib import import_module
+from itertools import count
 from pathlib import Path
 from typing import Any
 
@@ -33,12 +35,15 @@ from nbformat.sign import NotebookNotary
 from book.checks import collapse, folded_cells
 from book.kernel import machine
 from distlib._console import tolerate_any_encoding
-from tools import _folded_outputs, chapter
+from distlib.figures._folding import SHOW, TAG
+from tools import chapter
+from tools._folded_outputs import fold_output
 from tools._lab_sections import sections_of, split_at_headings, with_links_to_cells
-from tools.bets import ANSWER, HINT, waiting
+from tools._old_workbooks import migrate, with_plain_folds
+from tools.bets import ANSWER, HINT, SEQUEL, waiting
 from tools.chapter import KERNEL, LANGUAGE
 from tools.outputs import WIDGET_VIEW
-from tools.stored_figures import inlined
+from tools.stored_figures import stored
 from tools.translate import SITE, table_of
 from tools.translation.kernel import START
 from tools.translation.segments import in_markdown
@@ -48,15 +53,19 @@ REPOSITORY = chapter.CHAPTERS.parent
 ROOT = REPOSITORY / "build" / "zh" if IS_CHINESE else REPOSITORY
 CHAPTERS = ROOT / "chapters"
 SETTINGS = {
+    # In the other modes, a link scrolls before its section has been laid out, or gives up waiting on a slow machine.
+    "@jupyterlab/notebook-extension:tracker": {"windowingMode": "full"},
     "@jupyterlab/apputils-extension:themes": {"adaptive-theme": True},
     "@jupyterlab/docmanager-extension:plugin": {"defaultViewers": {"markdown": "Markdown Preview"}},
 }
-# The first extension offers Jupyter news. The second covers the text, and fails on cells that aren't rendered yet.
-LEFT_OUT = ["@jupyterlab/apputils-extension:announcements", "@jupyterlab/cell-toolbar-extension:plugin"]
+LEFT_OUT = [
+    "@jupyterlab/apputils-extension:announcements",  # It offers Jupyter news.
+    "@jupyterlab/cell-toolbar-extension:plugin",  # It covers the text, and fails on cells that aren't rendered yet.
+    "jupyterlab-myst",  # An environment from an earlier release may have it. It breaks links, and formulas in folds.
+]
 # Every kernel runs this at startup, so that a failed claim prints a message instead of stopping the notebook.
 SESSION = {"InteractiveShellApp": {"extensions": ["distlib.claims"]}}
-FOLD = re.compile(r"<details>\n<summary>(.*?)</summary>\n\n(.*?)\n\n</details>", re.DOTALL)
-FOLD_IN_LAB = r"````{admonition} \1\n:class: dropdown\n\n\2\n````"
+FOLDING = "from distlib.figures._folding import Folding as _Folding\n_Folding(get_ipython()).label = {label!r}\n"
 LINK_TO_PAGE = re.compile(r"\[([^\]]+)\]\((?:\.\./)+(book/[\w/-]+\.md)(?:#[\w-]+)?\)")
 ELSEWHERE = "{text} (run `make read` and open “{title}”)"
 HIDDEN_CODE = "Click to show the code."
@@ -67,8 +76,10 @@ Open a chapter. **Shift + Enter** runs a cell and moves to the next one, and *Ru
 
 This is your own copy, so change any number you like and see what happens. To restore a chapter, delete your copy and
 run `make lab` again.
-
-If a link to a section opens its chapter at the top, wait for the chapter to load and follow the link again.
+"""
+OUTDATED = """\
+**These chapters have a newer version.** We kept your copies because you have changed them, if only by entering a bet.
+To get the newer version, rename your copy and run `make lab` again.
 """
 
 
@@ -103,11 +114,12 @@ def bring_up_to_date(workbook: Path, pages: dict[str, str]) -> list[str]:
 
 
 def said(page: str) -> list[str]:
-    """Return a page's source without its outputs, so that merely running a notebook doesn't count as an edit."""
+    """Return a page's sources, so that neither running a notebook, nor an empty cell, nor a migration is an edit."""
     try:
-        return ["".join(cell["source"]) for cell in json.loads(page)["cells"]]
+        sources = ["".join(cell["source"]) for cell in json.loads(page)["cells"]]
     except (ValueError, KeyError, TypeError):  # The page isn't a notebook, or it is damaged.
         return [page]
+    return [with_plain_folds(source) for source in sources if source.strip()]
 
 
 def as_in_lab(chapter: Path, elsewhere: str = ELSEWHERE) -> str:
@@ -119,15 +131,14 @@ def as_in_lab(chapter: Path, elsewhere: str = ELSEWHERE) -> str:
     english = REPOSITORY / chapter.relative_to(ROOT) if chapter.is_relative_to(ROOT) else chapter
     cells = [*split_at_headings(notebook.cells)]
     collapse(cells, folded_cells(sections_of(english)))
-    notebook.cells = waiting(cells, told(ANSWER), told(HINT))
+    notebook.cells = waiting(cells, told(ANSWER), told(HINT), told(SEQUEL))
     for cell in notebook.cells:
         if cell.cell_type == "markdown":
-            text = LINK_TO_PAGE.sub(partial(_directions, elsewhere), with_links_to_cells(cell.source, english))
-            cell.source = FOLD.sub(FOLD_IN_LAB, text)
+            cell.source = LINK_TO_PAGE.sub(partial(_directions, elsewhere), with_links_to_cells(cell.source, english))
         for data in (output.get("data", {}) for output in cell.get("outputs", ())):
             if "text/html" in data:
-                data["text/html"] = inlined(data["text/html"])
-        if cell.cell_type == "code" and _folded_outputs.TAG in cell.metadata.get("tags", ()):
+                data["text/html"] = stored(data["text/html"])
+        if cell.cell_type == "code" and TAG in cell.metadata.get("tags", ()):
             _hide_answer(cell)
     kernel = KERNEL | {"display_name": "Python 3 (ipykernel)"}
     language = LANGUAGE | {"version": platform.python_version()}
@@ -144,28 +155,38 @@ def _directions(elsewhere: str, link: re.Match[str]) -> str:
 
 def _hide_answer(cell: nbformat.NotebookNode) -> None:
     """Fold a cell's stored output. If its code is collapsed, add a first line for JupyterLab to show instead."""
-    collapsed = cell.metadata.get("jupyter", {})
-    if collapsed.get("source_hidden"):
+    if cell.metadata.get("jupyter", {}).get("source_hidden"):
         cell.source = f"# {told(HIDDEN_CODE)}\n{cell.source}"
-    outputs = [{"text/plain": output.text} if "text" in output else output.get("data", {}) for output in cell.outputs]
-    if outputs and all(map(_folded_outputs.can_fold, outputs)):
-        data = _folded_outputs.folded(outputs, told(_folded_outputs.SHOW))
-        cell.outputs = [nbformat.v4.new_output("display_data", data)]
-        collapsed.pop("outputs_hidden", None)
-        if not collapsed:
-            cell.metadata.pop("jupyter", None)
+    fold_output(cell, told(SHOW))
 
 
-def welcome(chapters: dict[str, list[Path]], instructions: str = WELCOME) -> str:
-    """Return the welcome page, which has instructions and a list of the chapters."""
-    lines = [told(instructions)]
+def welcome(chapters: dict[str, list[Path]], instructions: str = WELCOME, outdated: Collection[str] = ()) -> str:
+    """Return the welcome page: instructions, the `outdated` notebooks, and the chapters, numbered as in the book."""
+    contents, newer = [], []
+    numbers = count(1)
     for part, files in chapters.items():
-        titles = (said(file.read_text("utf-8"))[0].splitlines()[0].removeprefix("# ") for file in files)
-        links = dict(zip(titles, (file.relative_to(CHAPTERS).as_posix() for file in files), strict=True))
-        topic = links.pop(part, None)  # A part's introduction has the same title as the part.
-        lines += ["", f"**[{part}]({topic})**" if topic else f"**{part}**", ""]
-        lines += [f"- [{title}]({link})" for title, link in links.items()]
-    return "\n".join([*lines, ""])
+        heading, entries = part, []
+        for file in files:
+            name = file.relative_to(CHAPTERS).as_posix()
+            title = said(file.read_text("utf-8"))[0].splitlines()[0].removeprefix("# ")
+            link = f"[{title}]({name})"
+            if file.stem == "index":  # A part's introduction has no number.
+                heading = link
+            else:
+                entries.append(f"{next(numbers)}. {link}")
+            if name in outdated:
+                newer.append(f"- {link}")
+        contents += ["", f"**{heading}**", "", *entries]
+    notice = [told(OUTDATED), *newer] if newer else []
+    return "\n".join([told(instructions), *notice, *contents, ""])
+
+
+def update(workbook: Path, chapters: dict[str, list[Path]]) -> list[str]:
+    """Update the reader's chapters and welcome page. Return the names of the outdated pages that were kept."""
+    pages = {file.relative_to(CHAPTERS).as_posix(): as_in_lab(file) for files in chapters.values() for file in files}
+    outdated = bring_up_to_date(workbook, pages)
+    migrate(workbook)
+    return outdated + bring_up_to_date(workbook, {"START.md": welcome(chapters, outdated=outdated)})
 
 
 def leave_out_live_views(model: dict[str, Any], **_: Any) -> None:
@@ -204,17 +225,13 @@ def main(workbook: Path, options: list[str]) -> None:
     tolerate_any_encoding()
     if IS_CHINESE:
         import_module("tools.translation.build").write_sources()
-    chapters = parts()
-    pages = {"START.md": welcome(chapters)}
-    pages |= {file.relative_to(CHAPTERS).as_posix(): as_in_lab(file) for files in chapters.values() for file in files}
     write_settings(workbook / ".jupyter")
     startup = workbook / ".jupyter/ipython/profile_default/startup"
     startup.mkdir(parents=True, exist_ok=True)
-    folding = _folded_outputs.START.format(root=str(REPOSITORY), label=told(_folded_outputs.SHOW))
-    (startup / "40-folding.py").write_text(folding, "utf-8")
+    (startup / "40-folding.py").write_text(FOLDING.format(label=told(SHOW)), "utf-8")
     if IS_CHINESE:
         (startup / "50-chinese.py").write_text(START.format(root=str(REPOSITORY), tables=str(ROOT / "said")), "utf-8")
-    for name in bring_up_to_date(workbook, pages):
+    for name in update(workbook, parts()):
         print(f"Kept your edited or damaged copy of {name}. To get the newer version, rename yours and run this again.")
 
     machine.forget_other_kernels()

@@ -1,12 +1,7 @@
-"""Convert figures between the form that a kernel displays and the form that a notebook file stores.
+"""Convert figures between the portable form that notebooks store and the inline SVG that the book's pages show.
 
-A kernel displays a drawing as inline SVG, which takes its colours from the page. GitHub and an untrusted JupyterLab
-strip such markup, or the style sheet that it needs, but they keep images. A stored figure therefore holds its drawing
-in an ``<img>``, with its own styles and a white background. A separate ``image/svg+xml`` output wouldn't help, because
-those viewers prefer HTML.
-
-The image contains the original markup unchanged, so nothing is stored twice. Code that reads a stored output calls
-:func:`inlined` to get back what the kernel displayed. Both functions accept either form.
+`distlib.figures._portable` explains the portable form. Code that reads an output calls :func:`inlined` to get back the
+figure's ``html``. Both :func:`inlined` and :func:`stored` accept either form, as written by any release.
 
 >>> from distlib.figures.figure import Figure
 >>> html = Figure('<svg viewBox="0 0 9 9"><circle r="4"/></svg>', alt="A dot.", caption="One dot.").html
@@ -17,80 +12,40 @@ The image contains the original markup unchanged, so nothing is stored twice. Co
 from __future__ import annotations
 
 import re
-from base64 import b64decode, b64encode
+from base64 import b64decode
+from collections.abc import Callable
 
+from distlib.figures._portable import BEGIN, END, portable
 from distlib.figures.figure import stylesheet
 
-__all__ = ["inlined", "stored"]
+__all__ = ["inlined", "rewritten", "stored", "unfolded"]
 
-MARGIN_PIXELS = 8
-FIGURE = re.compile(r'<figure class="ds-figure.*?</figure>', re.DOTALL)
 STYLE = re.compile(r'(<figure class="ds-figure[^>]*>)<style>.*?</style>', re.DOTALL)
-DRAWING = re.compile(
-    r'<svg viewBox="0 0 (?P<width>[\d.]+) (?P<height>[\d.]+)" role="img".*?'
-    r"<desc[^>]*>(?P<alt>.*?)</desc>.*?</svg>(?=</div>)",
-    re.DOTALL,
-)
 IMAGE = re.compile(r'<img class="ds-drawing" [^>]*src="data:image/svg\+xml;base64,([^"]*)">')
-BEGIN, END = "<!--drawing-->", "<!--/drawing-->"
-FRAMES = '<script type="application/json">'
-UNPACK = f"""<script class="ds-unpack">
-document.querySelectorAll(".ds-interactive img.ds-drawing").forEach((image) => {{
-  const bytes = Uint8Array.from(atob(image.src.split(",")[1]), (letter) => letter.charCodeAt(0));
-  image.outerHTML = new TextDecoder().decode(bytes).split("{BEGIN}")[1].split("{END}")[0];
-}});
-</script>"""
-"""Puts a dial's drawing back into the page, so that its sliders work in any viewer that runs scripts."""
+FOLD = re.compile(r'\A<details><summary class="ds-fold">[^<]*</summary>(.*)</details>$', re.DOTALL)
 
 
 def stored(html: str) -> str:
-    """Return an output's HTML with each figure's drawing packed into an image."""
-    return FIGURE.sub(_stored_figure, inlined(html))
+    """Return an output's HTML as a kernel displays it, with each drawing packed into an image."""
+    return portable(_unpacked(html), stylesheet())
 
 
 def inlined(html: str) -> str:
-    """Return an output's HTML as a kernel displays it, with inline SVG and the style sheet in each figure."""
+    """Return an output's HTML without its fold, and with inline SVG and the style sheet in each figure."""
+    return _unpacked(unfolded(html))
+
+
+def unfolded(html: str) -> str:
+    """Return an output's HTML without the ``<details>`` that hides a solution in a notebook."""
+    return FOLD.sub(r"\1", html)
+
+
+def rewritten(html: str, rewrite: Callable[[str], str]) -> str:
+    """Apply a function to an output's HTML, including any packed drawings, and keep the output in the same form."""
+    return stored(rewrite(_unpacked(html))) if IMAGE.search(html) else rewrite(html)
+
+
+def _unpacked(html: str) -> str:
     html = re.sub(r'<script class="ds-unpack">.*?</script>', "", html, flags=re.DOTALL)
-    return _with_style(IMAGE.sub(_unpacked, html), stylesheet())
-
-
-def _stored_figure(figure: re.Match[str]) -> str:
-    """Pack a figure's drawing. Only tables, listings and dials still need the style sheet."""
-    html, drawings = DRAWING.subn(_packed, figure[0])
-    if FRAMES in html:
-        return html.replace(FRAMES, UNPACK + FRAMES)
-    return _with_style(html, "") if drawings else html
-
-
-def _with_style(html: str, style: str) -> str:
-    return STYLE.sub(lambda found: f"{found[1]}<style>{style}</style>", html)
-
-
-def _packed(drawing: re.Match[str]) -> str:
-    """Return an ``<img>`` element that shows a drawing on white paper."""
-    width, height = (round(float(size)) + 2 * MARGIN_PIXELS for size in drawing.group("width", "height"))
-    svg = (
-        f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {width} {height}" width="{width}" height="{height}" '
-        'class="ds-figure" style="margin:0" stroke-linejoin="round">'
-        f'<style>{_rules_for(drawing[0])}</style><rect width="100%" height="100%" fill="#fff"/>'
-        f'<svg x="{MARGIN_PIXELS}" y="{MARGIN_PIXELS}" width="{drawing["width"]}" height="{drawing["height"]}">'
-        f"{BEGIN}{drawing[0]}{END}</svg></svg>"
-    )
-    address = f"data:image/svg+xml;base64,{b64encode(svg.encode()).decode()}"
-    return f'<img class="ds-drawing" alt="{drawing["alt"]}" src="{address}">'
-
-
-def _unpacked(image: re.Match[str]) -> str:
-    return b64decode(image[1]).decode().partition(BEGIN)[2].rpartition(END)[0]
-
-
-def _rules_for(drawing: str) -> str:
-    """Return the rules of the style sheet that can apply to a drawing in an image."""
-    classes = " ".join(re.findall(r"""class=["']([^"']*)""", drawing)).split()
-    used = {".ds-figure", ".ds-figure text", *(f".ds-figure .{name}" for name in classes)}
-    rules = re.findall(r"([^{}]+)(\{[^{}]*\})", stylesheet().partition("@media")[0])
-    style = "".join(selectors + body for selectors, body in rules if used.intersection(selectors.split(",")))
-    # An image can't see the page's variables, so only their fallback values matter.
-    while (shorter := re.sub(r"var\(--[\w-]+,([^()]*)\)", r"\1", style)) != style:
-        style = shorter
-    return style
+    html = IMAGE.sub(lambda image: b64decode(image[1]).decode().partition(BEGIN)[2].rpartition(END)[0], html)
+    return STYLE.sub(lambda found: f"{found[1]}<style>{stylesheet()}</style>", html)

@@ -57,6 +57,7 @@ def prepare(page: str, language: str) -> None:
     gc.set_threshold(50_000)  # By default, the collector takes up to a tenth of a simulation's time.
     shell = IPython.get_ipython()
     shell.extension_manager.load_extension("distlib.claims")
+    _hooks.PORTABLE_FIGURE.install(lambda html, _: html)  # The page would remove the script that unpacks a drawing.
     for module in ("scipy.stats", "distlib.figures.plot"):
         import_module(module)
     if language.startswith("zh"):

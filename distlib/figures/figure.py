@@ -2,10 +2,11 @@
 
 Theory of operation
 -------------------
-A figure is displayed as a ``<figure>`` element that contains one inline ``<svg>``. Its colours are CSS variables
+A figure's ``html`` is a ``<figure>`` element that contains one inline ``<svg>``. Its colours are CSS variables
 (``--ds-ink``, ``--ds-blue`` …), which fall back to the theme of Sphinx, JupyterLab or VS Code, and then to fixed
 values. The same output therefore looks right in the book, in a notebook, in both themes, in print and as a standalone
-file. Each figure embeds the style sheet, except in the book, which loads it as a separate file.
+file. Each figure embeds the style sheet, except in the book, which loads it as a separate file. A notebook
+receives the drawing packed into an image, which `_portable` explains.
 
 The picture sits in a box that scrolls horizontally, so a wide diagram never makes the *page* wider than a phone. The
 drawing shrinks only until its smallest text is 11 pixels high. The box can take keyboard focus, so the arrow keys
@@ -33,12 +34,16 @@ from itertools import chain, repeat
 from pathlib import Path
 from typing import Any, NamedTuple
 
+from distlib.figures._folding import fold_in_this_kernel
+from distlib.figures._portable import portable
 from distlib.figures.svg import Drawing, escape, number
 
 __all__ = ["Figure", "Frame", "Shown", "show", "taken"]
 
 SMALLEST_TEXT_PIXELS = 11
 LARGEST_STRETCH = 1.25  # In a wide column, a drawing grows until its text is as large as the surrounding text.
+
+fold_in_this_kernel()  # Every chapter imports this module, so its solutions stay folded without any Jupyter settings.
 
 
 class Shown(ABC):
@@ -69,7 +74,7 @@ class Shown(ABC):
         return f"[{type(self).__name__}: {self.alt}]"
 
     def _repr_mimebundle_(self, include: object = None, exclude: object = None) -> dict[str, object]:
-        return {"text/html": self.html, "text/plain": str(self)}
+        return {"text/html": portable(self.html, stylesheet()), "text/plain": str(self)}
 
     def save(self, path: str | Path) -> Path:
         """Write the figure to a standalone ``.html`` file, and return the path."""

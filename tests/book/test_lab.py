@@ -9,11 +9,16 @@ import sys
 from collections.abc import Iterator
 from pathlib import Path
 
+import nbformat
 import pytest
+from nbformat.v4 import new_markdown_cell, new_notebook
 from playwright.sync_api import Browser, Locator, Page, expect
 
 from tests.book.reader import DESK, Reader
 from tests.repository import ROOT
+from tools._lab_sections import with_links_to_cells
+from tools.chapter import KERNEL
+from tools.site.check import PANEL
 
 pytestmark = pytest.mark.browser
 
@@ -22,6 +27,7 @@ pytestmark = pytest.mark.browser
 def address(tmp_path: Path) -> Iterator[str]:
     """Start JupyterLab on a private copy of the book, and return the URL that it prints."""
     command = [sys.executable, "-m", "tools.lab", str(tmp_path / "workbook"), "--no-browser"]
+    command.append("--expose-app-in-browser")
     with subprocess.Popen(command, cwd=ROOT, stdout=subprocess.PIPE, text=True) as lab:
         try:
             assert lab.stdout is not None
@@ -39,9 +45,17 @@ def address(tmp_path: Path) -> Iterator[str]:
 
 def cell(page: Page, words: str) -> Locator:
     """Return the code cell whose source contains the given text, after scrolling it into view."""
-    found = page.locator(".jp-Notebook .jp-CodeCell", has=page.locator(".jp-InputArea", has_text=words)).first
-    found.scroll_into_view_if_needed()
-    return found
+    page.wait_for_function(f"{PANEL}?.content.widgets?.length > 1")
+    # JupyterLab renders only the cells that are near the visible part of the notebook.
+    page.evaluate(
+        f"""words => {{
+          const notebook = {PANEL}.content;
+          const matches = ({{ model }}) => model.type === "code" && model.sharedModel.source.includes(words);
+          return notebook.scrollToCell(notebook.widgets.find(matches), "center");
+        }}""",
+        words,
+    )
+    return page.locator(".jp-Notebook .jp-CodeCell", has=page.locator(".jp-InputArea", has_text=words)).first
 
 
 def change(page: Page, line: str, new: str) -> None:
@@ -57,8 +71,8 @@ def test_a_reader_can_run_edit_save_and_reopen_a_chapter(browser: Browser, addre
     page = reader.page
     page.goto(address)
     page.get_by_role("link", name="Two-phase commit", exact=True).click()
-    # An untrusted notebook would show text instead of figures.
-    expect(page.locator(".jp-Notebook .ds-figure svg:visible").first).to_be_visible()
+    # An untrusted notebook would show images, which don't follow the theme.
+    expect(cell(page, "tpc.crash_dial").locator(".ds-figure svg")).to_be_visible()
     expect(page.locator("#jp-main-statusbar")).to_contain_text("Idle")
 
     came_out = cell(page, 'print("your bet:"').locator(".jp-OutputArea-output")
@@ -68,10 +82,12 @@ def test_a_reader_can_run_edit_save_and_reopen_a_chapter(browser: Browser, addre
     change(page, "exercises.regions", "tpc.exercises.regions.check(45)")
     page.get_by_role("menuitem", name="Run", exact=True).click()
     page.get_by_role("menuitem", name="Run All Cells", exact=True).click()
+    page.wait_for_function(f"{PANEL}.content.widgets.every(({{ model }}) => model.executionCount !== null)")
+    cell(page, 'print("your bet:"')
     expect(came_out).to_contain_text("your bet:")
     exercise = cell(page, "exercises.regions")
     expect(exercise).to_contain_text("Not yet.")
-    expect(page.locator(".jp-OutputArea", has_text="p99 commit latency")).to_contain_text("but it doesn't hold here.")
+    expect(cell(page, "p99 commit latency")).to_contain_text("but it doesn't hold here.")
     change(page, "exercises.regions", "tpc.exercises.regions.check(90)")
     page.keyboard.press("Shift+Enter")
     expect(exercise).to_contain_text("Right:")
@@ -87,12 +103,36 @@ def test_a_reader_can_run_edit_save_and_reopen_a_chapter(browser: Browser, addre
     page.locator(".lm-Menu-item[data-command='docmanager:save']").click()
     expect(page.locator(".lm-TabBar-tab.jp-mod-dirty")).to_have_count(0)
     page.reload()
-    dial.get_by_role("slider").press("Home")
+    cell(page, "tpc.crash_dial").get_by_role("slider").press("Home")
     expect(dial.locator("output")).to_have_text("Final state: coordinator is down.")
-    expect(exercise).to_contain_text("Right:")
+    expect(cell(page, "exercises.regions")).to_contain_text("Right:")
     assert reader.foreign == []
     # On a busy machine, JupyterLab warns that its own startup is slow.
     assert [told for told in reader.complaints if "to activate" not in told] == []
+    reader.context.close()
+
+
+@pytest.mark.release
+def test_a_link_shows_its_section_on_the_first_click(browser, address, tmp_path) -> None:
+    sections = {
+        "Paxos on one page": "consistency/paxos.ipynb#paxos-on-one-page",
+        "Model checking": "tools.ipynb#model-checking-explore",
+        "Happens-before": "consistency/timestamps.ipynb#happens-before-and-logical-clocks",
+        "On Monday morning": "background.ipynb#on-monday-morning",
+    }
+    links = ", ".join(f"[{title}]({target})" for title, target in sections.items())
+    text = new_markdown_cell(with_links_to_cells(links, ROOT / "chapters/links.ipynb"))
+    nbformat.write(new_notebook(cells=[text], metadata={"kernelspec": KERNEL}), tmp_path / "workbook/links.ipynb")
+    reader = Reader(browser, address, "light", DESK)
+    page = reader.page
+    page.goto(address.replace("/?", "/lab/tree/links.ipynb?"))
+    for title in sections:
+        page.get_by_role("tab", name="links.ipynb").click()
+        page.get_by_role("link", name=title, exact=True).click()
+        heading = page.get_by_role("heading", name=title).first
+        expect(heading).to_be_in_viewport()
+        expect(page.locator("#jp-main-statusbar")).to_contain_text("Idle")
+        expect(heading).to_be_in_viewport()  # The cells that have appeared since mustn't have pushed it away.
     reader.context.close()
 
 
@@ -112,8 +152,7 @@ def test_a_stored_notebook_shows_its_figures_although_it_is_untrusted(browser, a
     reader = Reader(browser, address, "light", DESK)
     page = reader.page
     page.goto(address.replace("/?", "/lab/tree/downloaded.ipynb?"))
-    figure = page.locator(".jp-Notebook .jp-OutputArea:not(:has(.jp-mod-trusted)) img[src^='data:image/svg']").first
-    figure.scroll_into_view_if_needed()
+    figure = cell(page, "spacetime(").locator(".jp-OutputArea:not(:has(.jp-mod-trusted)) img.ds-drawing").first
     expect(figure).not_to_have_js_property("naturalWidth", 0)
     reader.context.close()
 

@@ -16,6 +16,7 @@ from distlib.figures.figure import Figure, Frame
 from distlib.figures.interactive import Dial, Interactive
 from distlib.figures.svg import Drawing, circle, path, text
 from tests.figures.test_figure import Balance
+from tools.stored_figures import inlined, stored
 
 WORDS = {"alt": "Two curves.", "caption": "They rise."}
 
@@ -111,7 +112,7 @@ def test_the_data_cannot_close_its_script_element() -> None:
 def test_a_notebook_gets_a_widget_and_a_static_fallback() -> None:
     bundle = figure()._repr_mimebundle_()
     assert set(bundle) == {"application/vnd.jupyter.widget-view+json", "text/html", "text/plain"}
-    assert bundle["text/html"] == figure().html
+    assert inlined(bundle["text/html"]) == figure().html
     assert bundle["text/plain"] == "[Interactive: Two curves.]"
 
 
@@ -221,8 +222,16 @@ def test_a_kernel_produces_the_same_bytes_as_this_process(tmp_path: Path) -> Non
     (output,) = notebook.cells[0].outputs
     assert "application/vnd.jupyter.widget-view+json" in output.data
     shown = Interactive(line, [Dial("slope", (1, 2, 3), 2)], alt="A line.", caption="A line.")
-    assert output.data["text/html"] == shown.html
+    assert output.data["text/html"] == stored(shown.html)
     assert output.data["text/plain"] == str(shown)
+
+
+def test_displaying_a_dial_raises_an_error_that_affects_only_its_widget(monkeypatch) -> None:
+    shown = figure()
+    assert shown.html  # This is now cached, so only the widget will draw.
+    monkeypatch.setattr(shown, "draw", lambda **_: 1 / 0)
+    with pytest.raises(ZeroDivisionError):
+        shown._repr_mimebundle_()
 
 
 def typed_into_a_dial(text, **options):

@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 import re
+from itertools import takewhile
 from pathlib import Path
 
 import nbformat
 import pytest
 
 from tests.repository import NOTEBOOKS, code_cells, read, short, source_of
-from tools.bets import ANSWER, waiting
+from tools.bets import ANSWER, SEQUEL, waiting
 from tools.lab import as_in_lab
 
 WITH_A_BET = [path for path in NOTEBOOKS if any("\nmy_bet = " in source_of(cell) for cell in code_cells(read(path)))]
@@ -25,6 +26,18 @@ def test_the_answer_to_a_bet_is_hidden(path: Path) -> None:
     # JupyterLab ends a fold before the first cell that has a heading of the same level or above, anywhere in its text.
     assert ANSWER.startswith("### ")
     assert not any(re.search("\n\n###? ", cell.source) for cell in cells if cell.cell_type == "markdown")
+    if after.source == ANSWER:
+        hidden = takewhile(lambda cell: not re.match("###? ", cell.source), cells[cells.index(after) + 1 :])
+        assert not {"model", "experiment"} & {tag for cell in hidden for tag in cell.metadata.get("tags", ())}
+
+
+def test_a_model_after_the_answer_is_visible_with_its_introduction_but_without_its_result() -> None:
+    code, text = nbformat.v4.new_code_cell, nbformat.v4.new_markdown_cell
+    said = [nbformat.v4.new_output("stream", text="3, your bet: 2\n")]
+    model = code("model", outputs=said, metadata={"tags": ["model"]})
+    told = waiting([code("my_bet = 2", outputs=said), text("Three."), text("Here is why."), model])
+    assert [cell.source for cell in told[1:]] == [ANSWER, "Three.", SEQUEL, "Here is why.", "model"]
+    assert model.outputs == []
 
 
 def test_cells_before_a_bet_and_after_its_answer_are_unchanged() -> None:

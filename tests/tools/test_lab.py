@@ -10,9 +10,8 @@ import pytest
 from jupyter_client.manager import run_kernel
 from nbformat.sign import NotebookNotary
 
-from tests.repository import NOTEBOOKS, ROOT, short
-from tools._folded_outputs import START
-from tools.lab import as_in_lab, bring_up_to_date, leave_out_live_views, said
+from tests.repository import NOTEBOOKS, pages_in_order, short
+from tools.lab import as_in_lab, bring_up_to_date, leave_out_live_views, parts, said, update, welcome
 
 
 def notebook(source: str, result: str = "1") -> str:
@@ -56,6 +55,31 @@ def test_a_damaged_notebook_is_kept_and_reported_while_others_are_updated(left: 
     assert (workbook / "b.ipynb").read_text("utf-8") == notebook("new")
 
 
+def test_an_empty_cell_is_not_an_edit(workbook):
+    bring_up_to_date(workbook, {"a.ipynb": notebook("old")})
+    mine = nbformat.reads(notebook("old"), as_version=4)
+    mine.cells += [nbformat.v4.new_code_cell(""), nbformat.v4.new_markdown_cell(" \n")]
+    nbformat.write(mine, workbook / "a.ipynb")
+    assert bring_up_to_date(workbook, {"a.ipynb": notebook("new")}) == []
+
+
+def test_the_start_page_numbers_the_chapters_in_the_order_of_the_pages():
+    pages = [page for page in pages_in_order() if page.startswith("chapters/") and "/index" not in page]
+    listed = re.findall(r"^(\d+)\. .*\((.*)\.ipynb\)", welcome(parts()), re.MULTILINE)
+    assert [(int(number), f"chapters/{name}") for number, name in listed] == [*enumerate(pages, start=1)]
+
+
+def test_the_start_page_lists_an_outdated_chapter_until_the_reader_renames_it(workbook):
+    chapters = {"Foundations": parts()["Foundations"][:2]}
+    bring_up_to_date(workbook, {"tools.ipynb": notebook("old")})
+    (workbook / "tools.ipynb").write_text(notebook("mine"), "utf-8")
+    assert update(workbook, chapters) == ["tools.ipynb"]
+    assert re.findall(r"\n- .*\((.*)\)", (workbook / "START.md").read_text("utf-8")) == ["tools.ipynb"]
+    (workbook / "tools.ipynb").rename(workbook / "mine.ipynb")
+    assert update(workbook, chapters) == []
+    assert "newer version" not in (workbook / "START.md").read_text("utf-8")
+
+
 def test_a_deleted_chapter_is_restored(workbook: Path) -> None:
     bring_up_to_date(workbook, {"a.ipynb": notebook("old")})
     (workbook / "a.ipynb").unlink()
@@ -83,14 +107,18 @@ def test_every_notebook_can_be_copied_with_its_solutions_folded_and_its_links_wo
     text = "\n".join(said(copy))
     assert "outputs_hidden" not in copy
     assert re.findall(r"\]\((?!http|#)[^)]*(?:\.md|#(?!cell-id=))[^)]*\)", text) == []
-    assert "<details>" not in text
-    assert text.count(":class: dropdown") == chapter.read_text("utf-8").count("<details>")
+    assert text.count("<details>") == chapter.read_text("utf-8").count("<details>")
 
 
 def copied(path, *cells):
     """Write a chapter, and return the cells of the reader's copy."""
     nbformat.write(nbformat.v4.new_notebook(cells=list(cells)), path)
     return nbformat.reads(as_in_lab(path), as_version=4).cells
+
+
+def test_a_fold_is_copied_however_its_author_laid_it_out(tmp_path):
+    fold = "<details><summary>Solution</summary>\n\n$x$\n</details>"
+    assert copied(tmp_path / "a.ipynb", nbformat.v4.new_markdown_cell(fold))[0].source == fold
 
 
 def test_a_link_to_a_section_leads_to_the_cell_that_it_begins(tmp_path):
@@ -115,7 +143,7 @@ def test_a_hidden_answer_shows_neither_its_first_line_of_code_nor_of_output(tmp_
 
 
 @pytest.mark.slow
-def test_a_kernel_folds_a_tagged_cell_but_neither_its_error_nor_the_next_cell():
+def test_an_ordinary_kernel_folds_a_tagged_cell_but_neither_its_error_nor_the_next_cell():
     with run_kernel() as client:
 
         def run(code, *tags):
@@ -124,9 +152,10 @@ def test_a_kernel_folds_a_tagged_cell_but_neither_its_error_nor_the_next_cell():
             client.execute_interactive(code, output_hook=messages.append, stop_on_error=False, timeout=60)
             return [each["content"] for each in messages if each["msg_type"] not in ("status", "execute_input")]
 
-        assert run(START.format(root=str(ROOT), label="Show")) == []
+        assert run("from distlib import source") == []
         (fold,) = run("print(1); display(2); print(3); 4", "hide-output")
         assert re.findall(r"<pre>(\d)", fold["data"]["text/html"]) == ["1", "2", "3", "4"]
         (error,) = run("1 / 0", "hide-output")
         assert error["ename"] == "ZeroDivisionError"
+        assert run("%%capture\nprint(6)", "hide-output") == []
         assert run("print(5, end='')") == [{"name": "stdout", "text": "5"}]

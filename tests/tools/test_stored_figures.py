@@ -13,8 +13,9 @@ from distlib.figures.figure import Figure, share_style
 from distlib.figures.svg import Drawing, text
 from distlib.figures.table import matrix
 from tests.repository import NOTEBOOKS, code_cells, read, short
+from tools._folded_outputs import fold_output
 from tools.outputs import difference
-from tools.stored_figures import inlined, stored
+from tools.stored_figures import inlined, rewritten, stored
 from tools.translation.segments import in_notebook
 
 
@@ -40,6 +41,29 @@ def test_storing_loses_nothing_and_can_be_repeated():
     assert inlined(stored(html)) == html
     assert stored(stored(html)) == stored(html)
     assert stored("".join(share_style(figures))) == stored(html)  # the format of release 0.7.0
+
+
+def test_a_kernel_displays_a_well_formed_image_whatever_its_labels_contain():
+    linked = Figure('<svg viewBox="0 0 9 9"><use xlink:href="#a"/></svg>', alt="A link.", caption="A link.")
+    for figure in (label("<!--/drawing--> & \x1b \\1"), linked, dial(label, "words", ("一", "二"), "一")):
+        html = figure._repr_mimebundle_()["text/html"]
+        (svg,) = images(html)
+        ElementTree.fromstring(svg)
+        assert stored(html) == html
+
+
+def test_rewriting_reaches_a_drawing_and_keeps_its_form():
+    for form in (stored, inlined):
+        assert rewritten(form(label().html), lambda html: html.replace("step", "步")) == form(label("步").html)
+
+
+def test_an_output_is_folded_only_once_and_compared_without_its_fold():
+    shown = [nbformat.v4.new_output("execute_result", {"text/html": "<b>42</b>", "text/plain": "42"})]
+    cell = nbformat.v4.new_code_cell(outputs=shown, metadata={"tags": ["hide-output"]})
+    for _ in range(2):
+        fold_output(cell)
+        assert cell.outputs[0].data["text/html"].count("<details>") == 1
+        assert not difference(cell.outputs, shown)
 
 
 def test_an_image_has_a_description_a_background_and_only_the_styles_that_it_needs():

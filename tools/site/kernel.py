@@ -12,7 +12,7 @@ from typing import Any
 
 from tqdm import tqdm
 
-from tools._folded_outputs import Folding
+from distlib.figures._folding import Folding
 
 
 def add_hooks(publisher: Any) -> Callable[[Any], Any]:
@@ -68,7 +68,7 @@ def load_ipython_extension(shell: Any) -> None:
     def run_first_cell(*arguments: Any, **options: Any) -> Any:
         if book := shell.get_parent().get("metadata", {}).get("book"):
             shell.run_cell = run_cell
-            Folding(shell, book["label"])
+            Folding(shell).label = book["label"]
             if book["is_chinese"]:
                 speak_chinese(shell, book["notebook"])
         return run_cell(*arguments, **options)

@@ -19,7 +19,8 @@ from tools.site.links import EDITIONS, insert
 KERNEL = {"disablePyPIFallback": True, "loadPyodideOptions": wheels.LOAD_OPTIONS}
 SETTINGS = {
     "litePluginSettings": {"@jupyterlite/pyodide-kernel-extension:kernel": KERNEL},
-    "settingsOverrides": lab.SETTINGS,
+    # The check needs every cell in the page. This mode still follows a link, if its section renders within 10 s.
+    "settingsOverrides": lab.SETTINGS | {"@jupyterlab/notebook-extension:tracker": {"windowingMode": "defer"}},
     "disabledExtensions": lab.LEFT_OUT,
     "exposeAppInBrowser": True,  # for the check
     # If JupyterLab remembered the previous visit's notebooks, it would show them instead of the one that a link names.
@@ -69,4 +70,5 @@ def build(target: Path, source: str, lock_file: Path | None) -> None:
         raise UnavailableError(f"Its build failed:\n{built.stderr[-2000:]}")
     use_plain_suffixes(target)
     policy = f'<meta http-equiv="Content-Security-Policy" content="{POLICY}">'
-    insert(target / "lab/index.html", "<head>", policy + REVALIDATE)
+    migration = Path(__file__).with_name("old_folds.js").read_text("utf-8")
+    insert(target / "lab/index.html", "<head>", f"{policy}{REVALIDATE}<script>{migration}</script>")

@@ -13,7 +13,8 @@ from pathlib import Path
 import nbformat
 from nbformat.v4 import new_markdown_cell
 
-from tools import _folded_outputs, lab
+from distlib.figures._folding import SHOW
+from tools import lab
 from tools.site.links import WORDS
 
 KERNEL = {"name": "python", "display_name": "Python (Pyodide)", "language": "python"}
@@ -32,11 +33,11 @@ def as_in_lite(chapter: Path) -> str:
     notebook = nbformat.reads(lab.as_in_lab(chapter, NOTES["elsewhere"]), as_version=4)
     cells, name = notebook["cells"], chapter.relative_to(lab.CHAPTERS).as_posix()
     is_lab = chapter.name.startswith("lab_")
-    for_kernel = {"notebook": name, "is_chinese": lab.IS_CHINESE, "label": lab.told(_folded_outputs.SHOW)}
+    for_kernel = {"notebook": name, "is_chinese": lab.IS_CHINESE, "label": lab.told(SHOW)}
     for index, cell in enumerate(cells):
         if cell["cell_type"] != "code":
             continue
-        # JupyterLite has no signatures, and removes the figures from a cell that isn't marked as trusted.
+        # JupyterLite has no signatures, and a figure follows the theme only if its cell is marked as trusted.
         cell["metadata"] |= {"trusted": True, "book": for_kernel}
         code = cell["source"]
         if STARTS_PROCESSES.search(code) and not is_lab:  # As text, the cell doesn't stop "Run All Cells".

@@ -1,0 +1,91 @@
+"""Make the notebooks that readers kept from release 0.10.0 or earlier work in any viewer.
+
+Those notebooks fold their solutions with a MyST directive, which needs an extension, and hold their drawings as inline
+SVG, which needs trust. We convert both, and keep each original in `.jupyter/originals/`.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+import shutil
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+
+import nbformat
+from nbformat.sign import NotebookNotary
+
+from distlib.figures._portable import portable
+from distlib.figures.figure import stylesheet
+
+# `site/old_folds.js` does the same for the notebooks that JupyterLite has stored.
+FOLD = r"^````\{admonition\} (?P<title>[^\n]*)\n:class: dropdown *\n\n?(?P<body>.*?)^```` *$(?P<next>\n(?=[^\n]))?"
+LISTING = r"^(?P<fence>`{3,}|~{3,})[^`\n]*\n.*?^(?P=fence)"
+FOLD_OR_LISTING = re.compile(f"{FOLD}|{LISTING}", re.MULTILINE | re.DOTALL)
+
+
+def with_plain_folds(text: str) -> str:
+    """Replace the lines that open and close each of the book's folds with HTML, except inside a code listing."""
+
+    def plain(found: re.Match[str]) -> str:
+        if found["fence"]:
+            return found[0]
+        gap = "\n\n" if found["next"] else ""  # After HTML, Markdown resumes only at a blank line.
+        return f"<details>\n<summary>{found['title']}</summary>\n\n{found['body']}\n</details>{gap}"
+
+    return FOLD_OR_LISTING.sub(plain, text)
+
+
+def migrate(workbook: Path) -> None:
+    """Convert every notebook that needs it, including those that the reader has renamed."""
+    for path in _notebooks(workbook):
+        name = path.relative_to(workbook)
+        try:
+            _migrate_file(path, workbook / ".jupyter/originals" / name)
+        except (OSError, ValueError, KeyError, TypeError, AttributeError, nbformat.ValidationError) as error:
+            print(f"Left {name} as it is, because it couldn't be read or converted ({type(error).__name__}: {error}).")
+
+
+def _notebooks(workbook: Path) -> Iterator[Path]:
+    """Yield a workbook's own notebooks. Another edition's workbook may be inside it, and has its own signatures."""
+    for path in sorted(workbook.glob("[!.]*")):
+        if path.is_symlink():
+            continue
+        if path.suffix == ".ipynb":
+            yield path
+        elif path.is_dir() and not (path / ".jupyter").exists():
+            yield from _notebooks(path)
+
+
+def _migrate_file(path: Path, backup: Path) -> None:
+    old = path.read_text("utf-8-sig")
+    notebook = json.loads(old)
+    for cell in notebook["cells"]:
+        _migrate_cell(cell)
+    if notebook == json.loads(old):
+        return
+    new = json.dumps(notebook, ensure_ascii=False, indent=1) + "\n"
+    with NotebookNotary() as notary:
+        # A notebook that came from somebody else must stay untrusted.
+        if notary.check_signature(nbformat.reads(old, as_version=4)):
+            notary.sign(nbformat.reads(new, as_version=4))
+    backup.parent.mkdir(parents=True, exist_ok=True)
+    shutil.copyfile(path, backup)
+    draft = backup.with_suffix(".part")  # An interruption mustn't leave half a notebook.
+    draft.write_text(new, "utf-8")
+    shutil.copymode(path, draft)
+    draft.replace(path)
+
+
+def _migrate_cell(cell: dict[str, Any]) -> None:
+    if cell["cell_type"] == "markdown":
+        _replace(cell, "source", with_plain_folds("".join(cell["source"])))
+    for output in cell.get("outputs", ()):
+        if html := output.get("data", {}).get("text/html"):
+            _replace(output["data"], "text/html", portable("".join(html), stylesheet()))
+
+
+def _replace(part: dict[str, Any], key: str, text: str) -> None:
+    if text != "".join(part[key]):
+        part[key] = text.splitlines(keepends=True)
