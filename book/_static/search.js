@@ -42,18 +42,55 @@ document.addEventListener("DOMContentLoaded", () => {
     const stems = known.filter((term) => term.length >= Math.max(5, word.length / 2) && word.startsWith(term));
     return near[0]?.term ?? stems.sort((one, other) => other.length - one.length)[0] ?? word;
   };
-  /* In a Chinese query, the words that make it a question would outweigh the term that it asks about. */
+  /* The words that make a query a question would outweigh the term that it asks about. */
   const QUESTION = /是什么|什么是|为什么|怎么[做办样]?|如何|[的有](?:什么)?(?:区别|原理)|？/g;
+  const ENGLISH_QUESTION = /(?<!\S)(?:how|what(?:\Ss)?|why|when|which|do|does|can|should|i|we|you|my|need|vs\.?|versus|differences? between)(?![^\s?])|\?/gi;
+  const withoutQuestion = (text) => text.replace(QUESTION, " ").replace(ENGLISH_QUESTION, " ").trim() || text;
   const parse = Search._parseQuery;
   let searched = []; // the stemmed query words
   Search._parseQuery = (query) => {
-    const [words, stems, excluded, highlighted, objects] = parse(query.replace(QUESTION, " ").trim() || query);
+    const [words, stems, excluded, highlighted, objects] = parse(withoutQuestion(query));
     searched = [...stems].map(meant);
     const corrected = searched.filter((stem) => !stems.has(stem));
     return [words, new Set(searched), excluded, new Set([...highlighted, ...corrected]), objects];
   };
 
   const isReference = ([page]) => page.startsWith("book/reference");
+
+  /* Return a pattern for a stem. The stemmer turns a final y into i, so "retri" also stands for "retry". */
+  const written = (stem) => new RegExp(_escapeRegExp(stem).replace(/(?<=..)i$/, "[iy]"), "i");
+  const occurrences = (stem, text) => text.split(written(stem)).length - 1;
+
+  /* Sphinx compares keywords and headings with the query letter by letter. Stems also match in another order or form. */
+  const stemsOf = (phrase) => {
+    const stemmer = new Stemmer();
+    const words = splitQuery(withoutQuestion(phrase).toLowerCase()).filter((word) => !stopwords.includes(word));
+    return [...new Set(words.map((word) => stemmer.stemWord(word)))];
+  };
+  const resultAt = ([page, anchor], score, heading) => {
+    const { docnames, filenames, titles } = Search._index;
+    return [docnames[page], heading && anchor ? `${titles[page]} > ${heading}` : titles[page], anchor ? `#${anchor}` : "", null, score, filenames[page]];
+  };
+
+  /* Find the keywords in the query. One that is only a part of it breaks the tie between the pages that match best. */
+  const WHOLE_QUERY = 90; // Sphinx gives 100 to a keyword that is spelled exactly like the query.
+  let isKeyword = false;
+  const matchingKeywords = (stems, bestPages) =>
+    Object.entries(Search._index.indexentries).flatMap(([keyword, places]) => {
+      const own = stemsOf(keyword);
+      if (!own.length || !own.every((stem) => stems.has(stem))) return [];
+      if (own.length === stems.size) return places.map((place) => resultAt(place, WHOLE_QUERY));
+      const results = places.map((place) => resultAt(place, Scorer.title + own.length));
+      return results.filter(([page, , anchor]) => !anchor && bestPages.includes(page));
+    });
+
+  /* Find the headings that have all the words of a longer query. The fewer other words they have, the better. */
+  const matchingHeadings = (stems) =>
+    Object.entries(Search._index.alltitles).flatMap(([heading, places]) => {
+      const own = stemsOf(heading);
+      if (stems.size < 2 || ![...stems].every((stem) => own.includes(stem))) return [];
+      return places.map((place) => resultAt(place, (Scorer.title * stems.size) / own.length, heading));
+    });
 
   /* Find the pages that match the most query words. Reference pages don't count towards that maximum. */
   const having = Search.performTermsSearch;
@@ -64,13 +101,15 @@ document.addEventListener("DOMContentLoaded", () => {
     }
     const most = Math.max(...Object.values(pages).map((results) => (isReference(results[0]) ? 1 : results.length)));
     const best = (one, other) => (other[4] > one[4] ? other : one);
-    return Object.values(pages).filter((results) => results.length >= most).map((results) => results.reduce(best));
+    const fullest = Object.values(pages).filter((results) => results.length >= most).map((results) => results.reduce(best));
+    const keywords = matchingKeywords(stems, fullest.map(([page]) => page));
+    isKeyword = keywords.some(([, , , , score]) => score === WHOLE_QUERY);
+    return [...fullest, ...keywords, ...matchingHeadings(stems)];
   };
 
   Scorer.score = ([, title, anchor, , score]) => {
-    const words = title.toLowerCase();
     const isExplanation = anchor.startsWith("#term-"); // a glossary entry ranks below a chapter on the same term
-    return score + (searched.every((stem) => words.includes(stem)) ? 20 : 0) - (isExplanation ? 1 : 0);
+    return score + (searched.every((stem) => occurrences(stem, title)) ? 20 : 0) - (isExplanation ? 1 : 0);
   };
 
   /* Return the reference's entries for exactly this name, best first. Qualifiers such as `tpc.` count only if they match. */
@@ -115,13 +154,15 @@ document.addEventListener("DOMContentLoaded", () => {
     return /[\\{}^_]/.test(plain) ? "…" : plain;
   };
 
-  /* Show the matching passage as the excerpt, without the page's controls, and link to it. */
+  /* Show the matching passage as the excerpt, and link to it. Code is shown only if the prose has no match. */
   Search.makeSearchSummary = (html, stems, anchor) => {
     const article = new DOMParser().parseFromString(html, "text/html").querySelector("article");
-    for (const other of article.querySelectorAll(".headerlink, script, style, .onlyprint, form, summary")) other.remove();
+    for (const other of article.querySelectorAll(".headerlink, script, style, .onlyprint, form, summary, svg")) other.remove();
+    const isInProse = (stem) => [...article.querySelectorAll("h1, h2, h3, p")].some((part) => occurrences(stem, part.textContent));
+    if ([...stems].some(isInProse)) for (const code of article.querySelectorAll(".cell pre")) code.remove();
     for (const formula of article.querySelectorAll(".math")) formula.textContent = plainFormula(formula.textContent);
     const text = (place) => place.textContent.replace(/\s+/g, " ").trim();
-    const count = (place) => [...stems].map((stem) => text(place).toLowerCase().split(stem).length - 1);
+    const count = (place) => [...stems].map((stem) => occurrences(stem, text(place)));
     const hasAll = (place) => Math.min(...count(place)) > 0;
     /* If the title contains every word, open the page at the top. Otherwise open it at the best matching section. */
     const passages = hasAll(article.querySelector("h1")) ? [] : [...article.querySelectorAll("section section[id]")].filter(hasAll);
@@ -129,10 +170,12 @@ document.addEventListener("DOMContentLoaded", () => {
     const rank = (place) => [hasAll(place.querySelector("h2, h3")), defines(place), count(place).reduce((sum, each) => sum + each), -text(place).length];
     const ranked = passages.map((place) => ({ place, rank: rank(place) }));
     ranked.sort((one, other) => other.rank.map((each, index) => each - one.rank[index]).find(Boolean) ?? 0);
-    const place = (anchor && article.querySelector(anchor)) || ranked[0]?.place || article;
+    /* A reading list is the right place for an author or a paper, but not for a subject that the book teaches. */
+    const teaches = ({ place }) => !isKeyword || place.id !== "further-reading";
+    const place = (anchor && article.querySelector(anchor)) || ranked.find(teaches)?.place || article;
     const meaning = place.matches("dt") ? text(place.parentElement.querySelector(`${anchor} ~ dd`)) : "";
     const words = `${text(place)} ${meaning}`;
-    const found = [...stems].map((stem) => words.toLowerCase().indexOf(stem)).filter((index) => index >= 0);
+    const found = [...stems].map((stem) => words.search(written(stem))).filter((index) => index >= 0);
     const start = Math.max(Math.min(...found, words.length) - 120, 0);
     const summary = document.createElement("p");
     summary.className = "context";

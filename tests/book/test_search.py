@@ -175,3 +175,33 @@ def test_a_word_that_occurs_in_a_figures_description_is_highlighted_without_an_e
     page = reader.open("chapters/consistency/voting.html?highlight=quorum")
     page.locator("#further-reading .highlighted").first.wait_for()
     assert reader.complaints == []
+
+
+PLACES = {
+    "exactly once": "questions.html#is-exactly-once-delivery-possible",
+    "hot key": "caching/distribution.html#hot-keys",
+    "parity": "file_systems/replication.html#parity-and-raid",
+    "safety and liveness": "core_concepts.html#safety-and-liveness",
+    "Distributed locks": "consistency/leader_election.html",
+    "Raft vs Paxos": "consistency/paxos.html#multi-paxos-and-raft",
+    "how many replicas do I need": "consistency/voting.html#availability-how-many-replicas",
+    "what is a retry storm?": "fault_tolerance/overload.html#retry-storms",
+}
+
+
+@sweep(PLACES, "hot key", "Distributed locks", "Raft vs Paxos")
+def test_a_query_in_everyday_words_leads_to_the_place_that_answers_it(page, names):
+    found = {}
+    for query in names:
+        page.goto(f"/search.html?q={query}")
+        first = page.locator("#search-results li").first
+        first.locator(".context").wait_for()
+        found[query] = first.locator("> a").get_attribute("href").partition("chapters/")[2]
+    assert found == {query: PLACES[query] for query in names}
+
+
+def test_an_excerpt_shows_code_only_if_the_prose_has_no_match(reader):
+    page = reader.open("search.html")
+    html = '<article><h1>A</h1> <div class="cell"><pre>import retry, scipy</pre></div> <p>retry</p></article>'
+    excerpt = "([html, stem]) => Search.makeSearchSummary(html, [stem], '').textContent"
+    assert ["import" in page.evaluate(excerpt, [html, stem]) for stem in ("retri", "scipi")] == [False, True]
