@@ -125,7 +125,7 @@ def test_after_a_passed_check_the_chapter_and_its_experiment_link_to_the_noteboo
     page = site / edition / f"chapters/{SPANNER}.html"
     address = f"{up}/lite/lab/index.html?path={language}/{SPANNER}.ipynb"
     assert links(page, "[href*='lite/']") == [address, address]
-    assert links(page, ".how-to-run a")[0] == address
+    assert links(page, ".how-to-run a") == [address]
 
 
 def test_a_labs_deck_is_not_linked_and_its_address_leads_to_the_lab(site):

@@ -19,6 +19,12 @@ def insert(page: Path, after: str, html: str) -> None:
     page.write_text(re.sub(after, lambda found: found[0] + html, page.read_text("utf-8"), flags=re.DOTALL), "utf-8")
 
 
+def _replace_notes(page: Path, html: str) -> None:
+    """Replace the words below each experiment that say how to run it."""
+    note = re.compile('(<p class="how-to-run[^>]*><small>).*?(?=</small>)')
+    page.write_text(note.sub(lambda found: found[1] + html, page.read_text("utf-8")), "utf-8")
+
+
 def add_links(site: Path, language: str, lite_bytes: int) -> None:
     """Add the links to one edition. `lite_bytes` is the size of JupyterLite's download, or 0 if the site has none."""
     edition = site / EDITIONS[language]
@@ -40,7 +46,7 @@ def add_links(site: Path, language: str, lite_bytes: int) -> None:
         elif lite_bytes and (site / "lite/files" / notebook).exists():
             to_notebook = (page, site / "lite/lab/index.html", f"?path={notebook}", lite_bytes)
             links.append(link("chapter", *to_notebook))
-            insert(page, '<p class="how-to-run.*?<small>', f"{link('experiment', *to_notebook)}<br>")
+            _replace_notes(page, link("experiment", *to_notebook))
         if (deck := page.with_suffix(".slides.html")).exists() and not page.name.startswith("lab_"):
             links.append(link("slides", page, deck))
         if links:
