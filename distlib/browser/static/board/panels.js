@@ -56,6 +56,12 @@
   /* Return whether any card offers an action, apart from its plug. */
   const hasActions = (game) => game.run.now.scene.nodes.some((node) => cardButtons(game, node).flat().some((one) => one?.matches?.(".db-timer")));
 
+  /* Return a button that delivers a message. Its name comes from its face, so that voice control matches what is shown. */
+  const letter = (view, message, attributes) => {
+    const move = text("deliver", view.cast.about(message, { inFull: true }));
+    return el("button.letter", { type: "button", "data-move": move, ...attributes }, el("span.reader", {}, text("deliverThis")), view.face(message));
+  };
+
   const envelope = (game, message) => {
     const { run, view } = game;
     const { id } = message;
@@ -63,7 +69,7 @@
     const mayLose = run.keepsMessages || run.move(`lose ${id}`);
     const isOff = run.isMidway || !(mayLose || run.move(`deliver ${id}`));
     const isTargetUp = run.now.scene.nodes.find((node) => node.id === message.to).isUp;
-    const attributes = { type: "button", "data-do": `deliver ${id}`, "aria-label": text("deliver", about), "aria-disabled": isOff ? true : null };
+    const attributes = { "data-do": `deliver ${id}`, "aria-disabled": isOff ? true : null };
     const looks = { look: "lose", symbol: "cross", label: text("lose", about) };
     // In a puzzle that opens with a choice, the coach would seem to recommend a move.
     const isOnlyMove = () => run.now.flying.length === 1 && !hasActions(game);
@@ -73,7 +79,7 @@
     const isInLine = isOff && !run.isMidway && run.isOrdered && oldest.id !== id;
     const tag = isInLine ? text("inLine", view.cast.about(oldest)) : run.isDuplicate(message) ? text("duplicateTag") : canBeOvertaken && text("sentEarlier");
     return [
-      el("button.letter", { ...attributes, click: () => game.act(() => game.deliver(id)) }, view.face(message)),
+      letter(view, message, { ...attributes, click: () => game.act(() => game.deliver(id)) }),
       mayLose && isTargetUp && !run.isMidway && offer(game, `lose ${id}`, () => game.lose(id), looks),
       tag && el("span.queued", { "aria-hidden": true }, tag),
       isCoached && el("span.coach", { "aria-hidden": true }, text("coach")),
@@ -87,7 +93,7 @@
     if (message.id !== envelope?.id) return el(".letter.spent", picture, view.face(message));
     const cross = { look: "lose", symbol: "cross", label: text("lose", about) };
     if (kind === "lose") return [el(".letter", picture, view.face(message)), button("finale", go, cross)];
-    return el("button.letter", { type: "button", "data-do": "finale", "aria-label": text("deliver", about), click: go }, view.face(message));
+    return letter(view, message, { "data-do": "finale", click: go });
   };
 
   /* Return the to-do list of the handler in progress, with the buttons that carry it out. */
@@ -370,7 +376,7 @@
     view.root.setAttribute("aria-busy", game.waiting > 0);
     if (game.waiting || (isFresh && !game.message && !advice && !isOver && !game.guarantees.brokenCount)) return;
     const line = run.job && el("span", {}, view.cast.line(run.job.event.effects[run.job.done])).textContent;
-    const hint = pointed && !finale && text("hintIs", { move: pointed.getAttribute("aria-label") ?? pointed.textContent });
+    const hint = pointed && !finale && text("hintIs", { move: pointed.dataset.move ?? pointed.getAttribute("aria-label") ?? pointed.textContent });
     const sentences = [...view.note.querySelectorAll(".db-headline, .db-said, .db-facts, .db-remark")].map((part) => part.textContent);
     const finding = !run.job && experiments.list[game.newMedal]?.finding;
     const guarantee = isFresh ? game.guarantees.current?.text : "";

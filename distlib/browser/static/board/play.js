@@ -364,7 +364,7 @@
       if (!(await this.finishList())) return undefined;
       const option = (envelope) => {
         const content = dsBoard.el("span.letter", { "data-hue": view.cast.hue(envelope.from) }, view.face(envelope));
-        return { action: `option ${envelope.id}`, label: text("duplicate", view.cast.about(envelope, { inFull: true })), content, envelope };
+        return { action: `option ${envelope.id}`, content, envelope };
       };
       const options = run.resendable(this.isGuided && this.advice?.resent).map(option);
       const chosen = options.length && (await view.choose(text("whichDuplicate"), options, this.isGuided && this.advice?.option));

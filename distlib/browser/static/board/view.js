@@ -137,7 +137,7 @@
       const sender = !isAnonymous && el("span.sender", {}, text("sender", { from: this.cast.name(from) }));
       const addressee = el("span.addressee", { "data-hue": this.cast.hue(to) }, text("addressee", { to: this.cast.name(to) }));
       const ends = [!isAnonymous && el("span", {}, this.cast.name(from)), " ", el("span", { "data-hue": this.cast.hue(to) }, `→ ${this.cast.name(to)}`)];
-      const route = el("span.route", { "aria-hidden": true }, ends); // replaces those two lines on a flat envelope
+      const route = el("span.route", {}, ends); // replaces those two lines on a flat envelope
       return [el("b", {}, isIcon(symbol) && icon(symbol), words), detail && el("span.detail", { title: detail }, detail), sender, addressee, route];
     }
 
@@ -279,7 +279,7 @@
 
     /* Ask the player to choose among options of the form {action, content, label}. Return the chosen one, or undefined. */
     async choose(question, options, pointed) {
-      const choices = options.map((option) => button(option.action, () => this.closeSheet(option), { label: option.label }, option.content));
+      const choices = options.map((option) => button(option.action, () => this.closeSheet(option), {}, option.content));
       const content = el(".choices", {}, el("b", {}, question), el(".options", {}, choices), this.dismissal("cancel"));
       const closed = this.openSheet(question, content, "button");
       if (this.point(pointed)) this.control(pointed).focus({ preventScroll: true });
