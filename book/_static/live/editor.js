@@ -63,6 +63,15 @@ book.editor = (() => {
     });
   };
 
+  /* Tab indents only after the reader has clicked or typed in an editor. Until then, it moves the focus as usual. */
+  let isEditing = false;
+  const followEditing = (event) => {
+    if (!event.target.closest?.(".live-code, .cm-editor")) isEditing = false;
+    else if (event.key === "Tab" && !isEditing) event.stopPropagation();
+    else if (!/^(Shift|Control|Alt|Meta)$/.test(event.key)) isEditing = true;
+  };
+  for (const type of ["pointerdown", "keydown", "input"]) document.addEventListener(type, followEditing, { capture: true });
+
   const FEW_LINES = 15; // longer code gets an editor with line numbers and search, if the book includes it
   const longCode = new URL("long_code.js", document.currentScript.src);
 
