@@ -33,6 +33,8 @@ def rework(article: Tag, words: Mapping[str, str]) -> None:
     for bet in article.select("form.bet"):
         unit = bet.select_one(".bet-entry > span") or ""
         bet.insert_after(parse(f'<p class="turn-the-page">{words["bet"]} ____________ {unit}</p>'))
+    for bets in article.select("div#your-bets"):
+        bets.string = words["bets"]
     remove_sample_bets(article)
     for listing in article.select("pre"):  # Code is printed in black, and each span would need a tag in the PDF.
         listing.string = listing.get_text()
@@ -77,13 +79,6 @@ def number_of(heading: Tag) -> str:
     """Return the number that a chapter's or a section's heading begins with, if it has one."""
     number = re.match(r"\d+(\.\d+)*(?= )", heading.get_text())
     return number[0] if number else ""
-
-
-def number_figures(article: Tag, words: Mapping[str, str]) -> None:
-    """Begin each caption of a numbered chapter with the figure's number."""
-    if chapter := number_of(article.select("h1", limit=1)[0]):
-        for number, caption in enumerate(article.select("figcaption"), start=1):
-            caption.insert(0, parse(f"<b>{words['figure'].format(f'{chapter}.{number}')}</b> "))
 
 
 def list_sources(article: Tag, words: Mapping[str, str]) -> None:

@@ -23,8 +23,9 @@ from types import MappingProxyType
 from bs4 import BeautifulSoup, Tag
 from playwright.sync_api import Browser, BrowserType, Error, ViewportSize, sync_playwright
 
+from book.definitions import Passage, definition
 from tools._built_pages import parse, read_page, resources
-from tools._for_paper import list_sources, number_figures, number_of, rework
+from tools._for_paper import list_sources, number_of, rework
 from tools.translate import pages_of_book
 
 ROOT = Path(__file__).parents[1]
@@ -45,9 +46,9 @@ WORDS = {
         "page": "[p. {}]",
         "chapter": "[ch. NUMBER, p. {}]",
         "section": "[§NUMBER, p. {}]",
-        "figure": "Figure {}.",
         "sources": "Links",
         "bet": "Write down your bet before you turn the page:",
+        "bets": "Look back at the bets that you wrote down, and reread the chapters in which you were furthest off.",
     },
     "zh-CN": {
         "contents": "目录",
@@ -58,9 +59,9 @@ WORDS = {
         "page": "[第{}页]",
         "chapter": "[第 NUMBER 章，第{}页]",
         "section": "[NUMBER 节，第{}页]",
-        "figure": "图 {}",
         "sources": "链接",
         "bet": "翻页之前，先写下你的猜测：",
+        "bets": "回头看看你写下的猜测，把偏差最大的那几章再读一遍。",
     },
 }
 # Unlike Python, a browser knows the alphabetical order of Chinese.
@@ -80,6 +81,13 @@ FIT_RULES = """height => {
     for (let zoom = 0.98; zoom > 0.75 && !fits(); zoom -= 0.02) rules.style.zoom = zoom;
   }
 }"""
+# MathJax's hidden MathML doesn't reach the PDF, so each formula's drawing gets its TeX as a text alternative.
+_LABEL_FORMULAS = """() => {
+  for (const { math, typesetRoot } of window.MathJax?.startup?.document.math ?? []) {
+    Object.assign(typesetRoot.querySelector("svg"), { ariaHidden: null, ariaLabel: math.trim() });
+  }
+}"""
+_KINDS = {"em": "emphasis", "strong": "emphasis", "h1": "heading", "h2": "heading", "h3": "heading", "p": "paragraph"}
 _anchors = count()
 
 
@@ -141,6 +149,7 @@ def numbered_pdf(browser: Browser, folder: Path, names: list[str]) -> Path:
         page.emulate_media(media="print")
         page.goto(path.as_uri(), timeout=0)
         page.evaluate("async () => { await window.MathJax?.startup?.promise; await document.fonts.ready; }")
+        page.evaluate(_LABEL_FORMULAS)
         page.evaluate(FIT_RULES, TEXT_PIXELS["height"])
         numbers = page_numbers(page.pdf(prefer_css_page_size=True))
         fill_in = """numbers => {
@@ -182,7 +191,6 @@ def one_page(folder: Path, names: list[str], numbers: Mapping[str, int] = Mappin
         if html:
             articles += parse(f'<article class="bd-article"><h1>{words[name]}</h1>{html}</article>').select("article")
     for article in articles:
-        number_figures(article, words)
         list_sources(article, words)
     look = Path(__file__).with_suffix(".css").read_text(encoding="utf-8") + "".join(map(_running_head, articles))
     version = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))["project"]["version"]
@@ -296,30 +304,25 @@ def _take_solutions(chapter: Tag, words: Mapping[str, str]) -> str:
 
 
 def _index(chapters: Mapping[str, Tag], language: str) -> str:
-    """Return an index of the glossary's terms, and point the glossary's own links at the same definitions."""
+    """Return an index of the glossary's terms, and narrow the glossary's links from a section to the definition."""
+    sections = {
+        (name, str(part["id"])): part.css.closest("section")
+        for name, chapter in chapters.items()
+        for part in chapter.select("section[id], p[id]")
+    }
     lines = ""
     for entry in chapters.get("book/glossary", parse("")).select(".glossary dd:has(a)"):
         chinese, english = (term.get_text() for term in entry.find_previous_siblings("dt", limit=2))
         term, link = english if language == "en" else chinese, entry.select("a")[-1]
-        path = str(link["href"]).partition("#")[0]
-        chapter = chapters.get(path.removesuffix(".html"))
-        definition = chapter and (_definition(term, chapter) or _definition(english, chapter))
-        if definition:
-            link["href"] = f"{path}#{_anchor(definition)}"
-        lines += _link(definition or entry, escape(term) + ", {}")
+        path, _, anchor = str(link["href"]).partition("#")
+        chapter = path.removesuffix(".html")
+        section = sections.get((chapter, anchor), chapters.get(chapter))
+        parts = section.find_all(list(_KINDS)) if section else ()
+        place = definition((term, english), [Passage(_KINDS[part.name], part.get_text(), part) for part in parts])
+        if place:
+            link["href"] = f"{path}#{_anchor(place)}"
+        lines += _link(place or entry, escape(term) + ", {}")
     return lines and f'<div class="book-index">{lines}</div>'
-
-
-def _definition(term: str, chapter: Tag) -> Tag | None:
-    """Return where a chapter defines a term: where it emphasizes the term or, failing that, where it first uses it."""
-    name = re.escape(re.split(r" \(|（", term)[0])
-    alone, within = rf"^(the |an? )?{name}(e?s)?\W*($|[(（])", rf"(?<![a-z]){name}"
-    emphasis, headings, text = (chapter.find_all(tags) for tags in (["em", "strong"], ["h1", "h2", "h3"], ["p"]))
-    for places, pattern in ((emphasis, alone), (headings, alone), (headings, within), (text, within)):
-        for place in places:
-            if re.search(pattern, " ".join(place.get_text().split()), re.IGNORECASE):
-                return place
-    return None
 
 
 if __name__ == "__main__":

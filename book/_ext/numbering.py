@@ -1,4 +1,4 @@
-"""Number the chapters, their sections and their exercises, so that a teacher can assign them.
+"""Number the chapters, their sections, figures and exercises, so that a teacher can assign them.
 
 The numbers follow from `_toc.yml` and the headings, so both editions, the slides and the PDF agree. No address contains
 them. Sphinx's own numbering would also count each topic's introduction as a chapter.
@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
+from itertools import count
 from typing import Any
 
 from docutils import nodes
@@ -22,6 +23,9 @@ EXERCISES = re.compile("(more-)?exercises?|design-questions")
 """The anchors of the sections that contain exercises, which are the same in both editions."""
 EXERCISE_NUMBER = re.compile(r"(\d+)\.(?!\d)\s*")
 LABELS = {"en": "Exercise {}. ", "zh_CN": "习题 {} "}
+FIGURE_LABELS = {"en": "Figure {}.", "zh_CN": "图 {}"}
+CAPTION = re.compile('<figcaption[^>]*>(?!<a href="#replay">)')
+"""Matches the start of a caption. A replay isn't printed, so its number would leave a gap in the PDF."""
 DEEPEST_LEVEL = 3
 
 Number = tuple[int, ...]
@@ -77,15 +81,29 @@ def _number_solutions(solutions: nodes.enumerated_list, chapter: int) -> None:
         item[0][:0] = [nodes.strong("", f"{chapter}.{number}"), nodes.Text(" ")]
 
 
-def join_title(app: Sphinx, page: str, template: str, context: dict[str, Any], doctree: object) -> None:
-    """Make a chapter's number and title one text node, because the pages' scripts read only the first node."""
-    if "body" in context:
-        context["body"] = re.sub('<h1><span class="section-number">(.*?)</span>', r"<h1>\1", context["body"])
+def number_figures(app: Sphinx, page: str, template: str, context: dict[str, Any], doctree: object) -> None:
+    """Begin each caption of a chapter with the figure's number."""
+    if not CHAPTER.match(page) or page not in app.env.toc_secnumbers:
+        return
+    (chapter,) = app.env.toc_secnumbers[page][""]
+    label = FIGURE_LABELS.get(app.config.language, FIGURE_LABELS["en"])
+    labels = (label.format(f"{chapter}.{number}") for number in count(1))
+    context["body"] = CAPTION.sub(lambda start: f"{start[0]}<b>{next(labels)}</b> ", context["body"])
+
+
+def number_cards(app: Sphinx, doctree: nodes.document, page: str) -> None:
+    """Put each chapter's number before its line on the cover's cards."""
+    for cards in doctree.findall(nodes.container):
+        for line in cards.findall(nodes.list_item) if "plan" in cards["classes"] else ():
+            chapter = line.next_node(nodes.reference)["refuri"].removeprefix("../").removesuffix(".html")
+            for number in app.env.toc_secnumbers.get(chapter, {}).get("", ()):
+                line.next_node(nodes.paragraph).insert(0, nodes.inline("", f"{number} ", classes=["section-number"]))
 
 
 def setup(app: Sphinx) -> dict[str, Any]:
     """Register the extension with Sphinx."""
     app.connect("env-get-updated", number_sections, priority=900)  # after Sphinx has reset its own numbers
     app.connect("doctree-resolved", number_exercises)
-    app.connect("html-page-context", join_title)
+    app.connect("doctree-resolved", number_cards)
+    app.connect("html-page-context", number_figures)
     return {"version": "1", "parallel_read_safe": True, "parallel_write_safe": True}

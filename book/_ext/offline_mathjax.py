@@ -40,6 +40,7 @@ def mathjax_folder() -> Path:
 def configure(app: Sphinx, config: Any) -> None:
     """Configure the pages to load the bundled copy of MathJax."""
     config.mathjax_path = f"mathjax/{COMPONENT}"
+    config.mathjax_options = {"async": "async"}  # Deferred scripts run in order, so the bet would wait for this one.
     config.mathjax3_config = {
         "options": {"enableMenu": False, **(config.mathjax3_config or {}).get("options", {})},
         "svg": {"fontCache": "global"},

@@ -162,7 +162,7 @@ def add_scripts(
     if suits_kernel:
         app.add_js_file("kernel/start.js", priority=910, loading_method="defer")
     if suits_kernel or classes & {LIVE_CLASS, DRAWN_CLASS}:
-        app.add_js_file("live/listings.js", priority=400, loading_method="defer")  # before bet.js
+        app.add_js_file("live/listings.js", priority=400, loading_method="defer", fetchpriority="high")  # before bet.js
         for script in SCRIPTS:
             app.add_js_file(script, priority=900, loading_method="defer")  # after the scripts in _config.yml
         app.add_css_file("live/game.css", priority=900)

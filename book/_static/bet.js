@@ -173,7 +173,7 @@ book.bets = (() => {
         field.focus();
         return;
       }
-      book.store.set(KEPT + name, { ...about, bet, title: document.querySelector("h1").firstChild.textContent.trim() });
+      book.store.set(KEPT + name, { ...about, bet, title: book.title() });
       show(bet);
       told.focus();
     };
@@ -209,3 +209,4 @@ book.bets = (() => {
   document.querySelectorAll("form.bet").forEach(place);
   return { IS_RIGHT, KEPT, counted, distance, picture, read };
 })();
+book.pressedEarly?.click();

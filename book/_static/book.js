@@ -4,7 +4,17 @@
 /* The namespace shared by the book's scripts. */
 const book = {
   page: DOCUMENTATION_OPTIONS.pagename.replace(/^chapters\//, ""), // such as "transactions/two_phase_commit"
+  /* Return the page's title, without the chapter's number. */
+  title: () => [...document.querySelector("article h1").childNodes].find((node) => node instanceof Text).data.trim(),
 };
+
+/* On a slow link, a bet can appear before its script. Remember the button that the reader presses, for bet.js to press
+ * again. Enter in the field counts as a click on the first button. */
+document.addEventListener("click", (event) => {
+  if (book.bets || !event.target.matches("form.bet button")) return;
+  event.preventDefault();
+  book.pressedEarly = event.target;
+});
 
 /* Content may be hidden only if scripts are available to reveal it. */
 document.documentElement.classList.add("has-scripts");
@@ -40,8 +50,10 @@ window.addEventListener("hashchange", openChecksAtTarget);
 /* A formula that overflows its container scrolls, so it needs a cue and must be focusable from the keyboard. */
 const makeFormulasReachable = async () => {
   await window.MathJax?.startup?.promise;
-  for (const formula of document.querySelectorAll("article .math, article mjx-container")) {
-    if (formula.scrollWidth > formula.clientWidth || formula.scrollHeight > formula.clientHeight) formula.tabIndex = 0;
+  for (const formula of document.querySelectorAll("article mjx-container")) {
+    // `scrollWidth` would include the hidden MathML, which is often wider than a single letter.
+    const isCutOff = formula.querySelector("svg")?.getBoundingClientRect().width > formula.clientWidth + 1;
+    formula.tabIndex = isCutOff ? 0 : -1;
   }
   for (const formula of document.querySelectorAll("article div.math > mjx-container")) {
     formula.parentElement.classList.toggle("is-wide", formula.scrollWidth > formula.clientWidth + 1);
@@ -105,3 +117,17 @@ window.addEventListener("DOMContentLoaded", () => {
 
 /* On a phone, the table of contents is a drawer, which would stay open over the section that the reader has chosen. */
 document.addEventListener("click", ({ target }) => target.closest("dialog a[href^='#']")?.closest("dialog").close());
+
+/* The theme restores the sidebar's position from the previous page, which may leave this chapter out of view. */
+const showCurrentChapter = () => {
+  const link = document.querySelector(".bd-sidebar-primary a.current");
+  if (!link) return;
+  const sidebar = link.closest(".bd-sidebar-primary");
+  const { top, bottom } = link.getBoundingClientRect();
+  const title = sidebar.querySelector(".navbar-brand").getBoundingClientRect();
+  if (top < title.bottom || bottom > innerHeight) sidebar.scrollTop += top - innerHeight / 2;
+};
+window.addEventListener("DOMContentLoaded", () => {
+  showCurrentChapter();
+  document.querySelector(".primary-toggle")?.addEventListener("click", showCurrentChapter); // a phone's drawer
+});

@@ -25,6 +25,6 @@
     place.replaceChildren(count, list);
   };
 
-  const place = document.getElementById("your-bets");
+  const place = document.querySelector("div#your-bets"); // Its section has the same ID.
   if (place) show(place);
 }

@@ -4,13 +4,14 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable
+from functools import cache
 from typing import Literal
 
 import pytest
-from axe_playwright_python.sync_playwright import Axe
 from playwright.sync_api import Browser, BrowserContext, Locator, Page, Route
 
 from tests.repository import pages_in_order
+from tools._npm import downloaded, read
 
 THEMES = ("light", "dark")
 PAGES = pages_in_order()
@@ -78,6 +79,10 @@ def sweep(names: Iterable[str], *sample: str) -> pytest.MarkDecorator:
     )
 
 
+AXE = {"axe-core@4.14.1": "FHfa+lmNjQZfJz1q8wKqIDwC6DExcHt/pkjNQb09a3NPjCKg2rhu5qb2S4r76ASyFNNtuFooJpZe37OgudVGtQ=="}
+WCAG = {"wcag2a", "wcag2aa", "wcag21a", "wcag21aa"}
+"""The tags of axe-core's rules for WCAG 2.1 AA."""
+FURTHER_RULES = ("label-content-name-mismatch", "empty-table-header", "landmark-unique")
 SERIOUS = {"serious", "critical"}
 
 # Measuring contrast is slow, and a chapter has thousands of pieces of text in a few dozen styles. Of those that have
@@ -105,12 +110,24 @@ SKIP_REPEATED_STYLES = """;{
 }"""
 
 
+@cache
+def axe_script() -> str:
+    archives = downloaded(AXE)
+    assert archives, "axe-core could not be downloaded from npm"
+    return read(archives["axe-core"], "axe.min.js").decode()
+
+
 def barriers(page: Page, *rules: str) -> list[str]:
-    """Return the serious accessibility violations that axe-core finds, using the given rules or else all of them."""
-    # Preloading would fetch the style sheets again, and only minor rules need it.
-    options = {"resultTypes": ["violations"], "preload": False} | ({"runOnly": list(rules)} if rules else {})
-    found = Axe(Axe().axe_script + SKIP_REPEATED_STYLES).run(page, options=options).response["violations"]
-    return [f"{one['id']}: {one['nodes'][0]['html'][:120]}" for one in found if one["impact"] in SERIOUS]
+    """Return the violations of WCAG 2.1 AA and of `FURTHER_RULES`, and any serious ones. `rules` limits the search."""
+    chosen = {"runOnly": list(rules)} if rules else {"rules": {rule: {"enabled": True} for rule in FURTHER_RULES}}
+    # Preloading would fetch the style sheets again, and only the rules for media and orientation need it.
+    options = {"resultTypes": ["violations"], "preload": False} | chosen
+    page.evaluate(axe_script() + SKIP_REPEATED_STYLES)
+    return [
+        f"{one['id']}: {one['nodes'][0]['html'][:120]}"
+        for one in page.evaluate("async options => (await axe.run(options)).violations", options)
+        if WCAG & {*one["tags"]} or one["id"] in FURTHER_RULES or one["impact"] in SERIOUS
+    ]
 
 
 def barriers_in_either_theme(page: Page) -> list[str]:

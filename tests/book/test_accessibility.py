@@ -1,4 +1,4 @@
-"""The editor and the game are accessible with a screen reader and with the keyboard, in both themes."""
+"""The pages work from the keyboard, and axe-core finds no barriers in the editor or the game, in either theme."""
 
 from __future__ import annotations
 
@@ -33,3 +33,45 @@ def test_the_contrast_check_finds_one_faint_word_among_many_that_are_otherwise_a
     assert barriers(page, "color-contrast") == []
     page.add_style_tag(content=f"section {fault}")
     assert barriers(page, "color-contrast") == ["color-contrast: <span>faint</span>"]
+
+
+@pytest.mark.parametrize("lines", [2, 20], ids=["short code", "long code"])
+def test_tab_passes_through_an_editor_in_both_directions_until_the_reader_types(page, book, lines):
+    page.route("**/worker.js*", lambda route: route.abort())  # The test doesn't need Python.
+    page.goto("/chapters/consistency/voting.html")
+    cell = page.locator(".cell.tag_live").first
+    field, code = cell.locator("textarea"), "    pass\n" * lines
+    field.fill(code)
+    if lines == 20 and (book / "_static/live/codemirror").exists():
+        cell.locator(".cm-focused").wait_for()
+
+    def press_until(key, selector):
+        for _ in range(6):
+            page.keyboard.press(key)
+            if page.evaluate("selector => document.activeElement.matches(selector)", selector):
+                return
+        pytest.fail(f"{key} never reaches {selector}")
+
+    page.keyboard.press("Escape")
+    press_until("Shift+Tab", ":not(.tag_live *)")
+    press_until("Tab", ".live button")
+    press_until("Shift+Tab", "textarea, .cm-content")
+    assert field.input_value() == code
+    for key in ("Control+End", "x", "Home", "Tab"):
+        page.keyboard.press(key)
+    assert field.input_value() == f"{code}    x"
+
+
+def test_printed_output_and_formulas_that_fit_are_not_tab_stops(reader):
+    page = reader.open("chapters/transactions/three_phase_commit.html")
+    assert page.locator(".cell_input .copybtn").count() > page.locator(".stream .copybtn").count() == 0
+    assert page.locator("mjx-container[tabindex='0']").count() == 0
+    page.set_viewport_size(PHONE)
+    page.locator(".is-wide > mjx-container[tabindex='0']").first.wait_for()
+
+
+def test_every_button_in_the_top_bar_shows_the_focus(reader):
+    page = reader.open("book/how_to_read.html")
+    page.keyboard.press("Tab")
+    outlines = "all => all.map(one => { one.focus(); return getComputedStyle(one).outlineStyle; })"
+    assert set(page.locator(".bd-header-article .btn:visible").evaluate_all(outlines)) == {"solid"}

@@ -106,13 +106,16 @@ def test_a_page_makes_no_external_requests_and_logs_no_errors(visit):
     assert visit.reader.complaints == []
 
 
-@sweep([*PAGES, "search"], "book/index", "book/puzzles", "book/reference_labs", CHAPTER)
-def test_a_page_works_from_a_file_and_has_no_serious_accessibility_violations_in_either_theme(reader, names):
+@sweep([*PAGES, "search", "genindex"], "book/index", "book/glossary", CHAPTER)
+def test_a_page_works_from_a_file_and_has_no_accessibility_violations_in_either_theme(reader, names):
+    violations = {}
     for name in names:
         page = reader.open(f"{name}.html")
         assert_every_formula_is_drawn(page)
-        assert barriers_in_either_theme(page) == [], name
+        if found := barriers_in_either_theme(page):
+            violations[name] = found
         assert reader.foreign == reader.complaints == [], name
+    assert violations == {}
 
 
 @ON_A_PHONE

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import pytest
+from playwright.sync_api import expect
 
 from tests.book.reader import ON_A_PHONE, PHONE, Reader
 
@@ -106,3 +107,22 @@ def test_printed_solutions_start_a_new_page(reader):
     page.emulate_media(media="print")
     answers = page.locator(".tag_hide-output, details:has(> summary:text('Solutions'))")
     assert set(answers.evaluate_all("all => all.map(one => getComputedStyle(one).breakBefore)")) == {"page"}
+
+
+def test_a_card_on_the_cover_has_the_chapters_number_and_the_sidebar_then_shows_that_chapter(page):
+    page.goto("/book/index.html")
+    line = page.locator(".plan li", has_text="Three-phase commit")
+    number = line.locator(".section-number").inner_text()
+    line.locator("a").click()
+    current = page.locator(".bd-links a.current .section-number")
+    expect(current).to_have_text(number)
+    expect(current).to_be_in_viewport()
+
+
+@ON_A_PHONE
+def test_a_phones_first_screen_offers_to_start_reading_without_covering_a_button(reader):
+    page = reader.open("book/index.html")
+    start = page.get_by_role("link", name="Start reading")
+    expect(start).to_be_in_viewport(ratio=1)
+    for button in (start, *page.locator(".bd-header-article .btn:visible").all()):
+        button.click(trial=True)

@@ -19,6 +19,10 @@ CHAPTER = """# Locks
 
 ### Detail
 
+<figure><figcaption>A lock.</figcaption></figure>
+<figure><figcaption><a href="#replay">A replay.</a></figcaption></figure>
+<figure><figcaption id="table">A table.</figcaption></figure>
+
 #### More detail
 
 ## Exercises
@@ -58,7 +62,12 @@ def test_numbers_skip_introductions_and_follow_a_new_order_without_changing_anch
     page = build("index", "leases", "locks")
     headings = [heading.text for heading in page.select("h1, h2, h3, h4")]
     assert headings == ["2 Locks", "2.1 Proof", "2.1.1 Detail", "More detail", "2.2 Exercises"]
-    assert page.h1.contents == ["2 Locks"]
+    assert page.h1.select_one(".section-number").text == "2 "
     assert [bold.text for bold in page("strong")] == ["1. A step.", "Exercise 2.2. Two clients.", "2.2"]
     assert [section["id"] for section in page("section")] == ["locks", "proof", "detail", "more-detail", "exercises"]
     assert build("index", "locks", "leases").select_one(".solutions li").text == "1.2 One waits."
+
+
+def test_every_figure_except_a_replay_is_numbered_within_its_chapter(build):
+    captions = [caption.text for caption in build("index", "leases", "locks")("figcaption")]
+    assert captions == ["Figure 2.1. A lock.", "A replay.", "Figure 2.2. A table."]

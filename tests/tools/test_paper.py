@@ -75,15 +75,27 @@ def test_the_stored_bet_and_passages_for_the_screen_are_not_printed(tmp_path):
     assert [word for word in ("41%", "99", "Drag") if word in text] == ["41%"]
 
 
-def test_a_stepwise_figure_is_printed_with_every_step_and_a_number(tmp_path):
+def test_a_stepwise_figure_is_printed_with_every_step(tmp_path):
     table = {"values": [["1", "2"]], "summaries": ["Asks.", "Wins."], "frames": [[0], [1]], "elements": ["A", "B"]}
     body = f"""<figure class="ds-interactive"><div class="ds-dials"><div class="ds-dial"><input value="0"></div></div>
         <div class="ds-scroll"><svg aria-labelledby="title">A</svg></div><figcaption>An election.</figcaption>
         <script type="application/json">{json.dumps(table)}</script></figure>"""
     figure = printed(tmp_path, {"a": body}).figure
-    assert figure.get_text(" ", strip=True) == "A 1. Asks. B 2. Wins. Figure 1.1. An election."
+    assert figure.get_text(" ", strip=True) == "A 1. Asks. B 2. Wins. An election."
 
 
 def test_chinese_punctuation_stays_with_the_formula_beside_it(tmp_path):
     whole = printed(tmp_path, {"a": '<p>（<span class="math">n</span>）。于是</p>'})
     assert (whole.select_one(".unbroken").text, whole.select_one("article p").text) == ("（n）。", "（n）。于是")
+
+
+def test_the_index_stays_within_the_section_that_the_glossary_links_to(tmp_path):
+    glossary = '<dl class="glossary"><dt>lease</dt><dt>租约</dt><dd><a href="../a.html#expiry">A</a></dd></dl>'
+    chapter = '<p>You will meet leases.</p><section id="expiry"><h2>Expiry</h2><p>A lease expires.</p></section>'
+    whole = printed(tmp_path, {"a": chapter, "book/glossary": glossary})
+    assert whole.select_one(whole.select_one(".book-index a")["href"]).text == "A lease expires."
+
+
+def test_the_summary_refers_to_the_bets_on_paper(tmp_path):
+    body = '<section id="your-bets"><h2>Your bets</h2><div id="your-bets">Your browser remembers.</div></section>'
+    assert printed(tmp_path, {"a": body}).section.get_text(" ").startswith("Your bets Look back at the bets")

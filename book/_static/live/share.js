@@ -3,7 +3,7 @@
 book.share = (() => {
   const folder = new URL(".", document.currentScript.src);
   const notebook = document.querySelector("a[href*='_sources/'][href$='.ipynb']"); // the download link, if this page is a notebook
-  const title = () => document.querySelector("h1").firstChild.textContent.trim();
+  const { title } = book;
 
   /* Copy text to the clipboard. If the browser refuses, show it so that the reader can copy it manually. */
   const copy = async (text) => {

@@ -277,7 +277,7 @@
       });
     }
 
-    /* Ask the player to choose among options of the form {action, content, label}. Return the chosen one, or undefined. */
+    /* Ask the player to choose among options of the form {action, content}. Return the chosen one, or undefined. */
     async choose(question, options, pointed) {
       const choices = options.map((option) => button(option.action, () => this.closeSheet(option), {}, option.content));
       const content = el(".choices", {}, el("b", {}, question), el(".options", {}, choices), this.dismissal("cancel"));

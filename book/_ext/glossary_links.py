@@ -1,0 +1,96 @@
+"""Link each term in the glossary and in the general index to the section that defines it.
+
+An entry names only its chapter. The section is found during the build, so the link follows a reworded heading.
+"""
+
+from __future__ import annotations
+
+import posixpath
+import re
+from collections.abc import Iterator
+from typing import Any
+
+from docutils import nodes
+from sphinx.application import Sphinx
+from sphinx.environment import BuildEnvironment
+
+from book._ext.bets import BET
+from book.definitions import Passage, definition
+
+GLOSSARY = "book/glossary"
+KINDS = {nodes.emphasis: "emphasis", nodes.strong: "emphasis", nodes.title: "heading", nodes.paragraph: "paragraph"}
+CLOSING_SECTIONS = re.compile("exercises|what-was-checked|further-reading|three-lines-to-remember")
+"""These sections mention terms that the chapter has usually defined already."""
+
+
+def _passages(section: nodes.section) -> Iterator[Passage[str]]:
+    """Yield the passages of a section and its subsections, each with the anchor of a link that would show it."""
+    anchor, follows_bet = section["ids"][0], False
+    for block in section.children:
+        if isinstance(block, nodes.section):
+            yield from _passages(block)
+            continue
+        if isinstance(block, nodes.container) and BET.search(block.astext()):
+            follows_bet = True
+        elif follows_bet and isinstance(block, nodes.paragraph):  # A link to the heading would leave this hidden.
+            anchor, follows_bet = f"{anchor}-result", False
+            block["ids"].append(anchor)
+        for part in block.findall(nodes.Element):
+            if kind := KINDS.get(type(part)):
+                yield Passage(kind, part.astext(), anchor)
+
+
+def note_passages(app: Sphinx, doctree: nodes.document) -> None:
+    """Keep a chapter's passages, because a later build may write the glossary without reading the chapter."""
+    if app.env.docname.startswith("chapters/") and (chapter := doctree.next_node(nodes.section)):
+        vars(app.env).setdefault("passages", {})[app.env.docname] = list(_passages(chapter))
+
+
+def rewrite_glossary(app: Sphinx, environment: BuildEnvironment) -> list[str]:
+    """Have the glossary written in every build, because an edit to any chapter can move a definition."""
+    return [GLOSSARY]
+
+
+def _anchor(names: list[str], passages: list[Passage[str]]) -> str | None:
+    """Return a definition's anchor. The chapter's title, its preview and its closing sections are a last resort."""
+    body = [
+        passage
+        for passage in passages
+        if not CLOSING_SECTIONS.fullmatch(passage.place)
+        and (passage.place != passages[0].place or passage.kind == "emphasis")
+    ]
+    return definition(names, body) or definition(names, passages)
+
+
+def link_entries(app: Sphinx, doctree: nodes.document, page: str) -> None:
+    """Add an anchor to the last link of each entry, and keep the addresses for the general index."""
+    if page != GLOSSARY:
+        return
+    addresses = vars(app.env)["definitions"] = {}
+    for entry in doctree.findall(nodes.definition_list_item):
+        names = [term.astext() for term in entry.findall(nodes.term)]  # in English, and then in Chinese
+        for link in list(entry.findall(nodes.reference))[-1:]:
+            file = posixpath.normpath(posixpath.join(posixpath.dirname(page), link.get("refuri", "")))
+            passages = vars(app.env)["passages"].get(file.removesuffix(".html"), [])
+            if anchor := _anchor(names if app.config.language == "en" else names[::-1], passages):
+                link["refuri"] += f"#{anchor}"
+                addresses.update({term["ids"][0]: f"{file}#{anchor}" for term in entry.findall(nodes.term)})
+
+
+def link_index(app: Sphinx, page: str, template: str, context: dict[str, Any], doctree: object) -> None:
+    """Point the general index's terms at their definitions, instead of at the glossary."""
+    for _letter, entries in context.get("genindexentries", ()):
+        for _name, (links, *_) in entries:
+            links[:] = [
+                (style, vars(app.env)["definitions"].get(address.partition("#")[2], address))
+                for style, address in links
+            ]
+
+
+def setup(app: Sphinx) -> dict[str, Any]:
+    """Register the extension with Sphinx."""
+    app.connect("doctree-read", note_passages)
+    app.connect("env-updated", rewrite_glossary)
+    app.connect("doctree-resolved", link_entries)
+    app.connect("html-page-context", link_index)
+    return {"version": "1", "parallel_read_safe": False, "parallel_write_safe": True}
