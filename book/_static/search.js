@@ -84,11 +84,11 @@ document.addEventListener("DOMContentLoaded", () => {
       return results.filter(([page, , anchor]) => !anchor && bestPages.includes(page));
     });
 
-  /* Find the headings that have all the words of a longer query. The fewer other words they have, the better. */
+  /* Find the headings that have all the words of a longer query, if those make up more than a third of the heading. */
   const matchingHeadings = (stems) =>
     Object.entries(Search._index.alltitles).flatMap(([heading, places]) => {
       const own = stemsOf(heading);
-      if (stems.size < 2 || ![...stems].every((stem) => own.includes(stem))) return [];
+      if (stems.size < 2 || 3 * stems.size <= own.length || ![...stems].every((stem) => own.includes(stem))) return [];
       return places.map((place) => resultAt(place, (Scorer.title * stems.size) / own.length, heading));
     });
 
