@@ -194,14 +194,14 @@ def test_a_stored_bet_takes_over_a_corrected_result(reader):
 @pytest.mark.browser
 @pytest.mark.parametrize(("button", "told"), [(None, "You were"), ("Just tell me", "a sample bet")])
 def test_a_bet_that_precedes_its_script_is_settled_without_waiting_for_the_formulas(context, origins, button, told):
-    page, held = context.new_page(), []
-    page.route("**/mathjax/**", lambda route: None)
-    page.route("**/bet.js*", lambda route: held.append(route))
+    page, bet_script, formulas = context.new_page(), [], []
+    page.route("**/mathjax/**", lambda route: formulas.append(route))
+    page.route("**/bet.js*", lambda route: bet_script.append(route))
     page.goto(f"{origins['http']}/chapters/consistency/voting.html", wait_until="commit")
     field = page.get_by_label("Your bet")
     field.fill("3")
     (page.get_by_role("button", name=button) if button else field).press("Enter")
-    held[0].continue_()
+    bet_script[0].continue_()
     expect(page.locator(".bet-told")).to_contain_text(told)
     assert page.url.endswith("voting.html")
-    page.unroute_all(behavior="ignoreErrors")
+    formulas[0].abort()

@@ -50,7 +50,7 @@ def test_the_printable_book_has_its_formulas_and_page_numbers(browser: Browser, 
     printed = page.locator(".page-number").evaluate_all("all => all.map(one => [one.dataset.of, +one.textContent])")
     assert dict(printed) == page_numbers(pdf.read_bytes())
     assert dict(printed)["chapter-1"] == 3
-    assert rb"/Alt (\\tau)" in pdf.read_bytes()
+    assert b"/Alt (x = t + C)" in pdf.read_bytes()
     assert b"/Outlines" in pdf.read_bytes()
     assert page.locator(".bet + p").evaluate("line => getComputedStyle(line).breakAfter") == "page"
     page.close()
