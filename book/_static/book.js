@@ -51,9 +51,7 @@ window.addEventListener("hashchange", openChecksAtTarget);
 const makeFormulasReachable = async () => {
   await window.MathJax?.startup?.promise;
   for (const formula of document.querySelectorAll("article mjx-container")) {
-    // `scrollWidth` would include the hidden MathML, which is often wider than a single letter.
-    const isCutOff = formula.querySelector("svg")?.getBoundingClientRect().width > formula.clientWidth + 1;
-    formula.tabIndex = isCutOff ? 0 : -1;
+    formula.tabIndex = formula.scrollWidth > formula.clientWidth + 1 ? 0 : -1;
   }
   for (const formula of document.querySelectorAll("article div.math > mjx-container")) {
     formula.parentElement.classList.toggle("is-wide", formula.scrollWidth > formula.clientWidth + 1);
