@@ -62,9 +62,13 @@ def _moved(root: Path, lost: str, cell: str) -> str | None:
 def write_redirects(root: Path, path: Path, earlier: Mapping[str, Any]) -> dict[str, str]:
     """Redirect the anchors that a saved notebook has lost since an earlier version. Return the new redirects."""
     page = path.relative_to(root).with_suffix("").as_posix()
-    before, now = anchors_of(earlier), anchors_of(json.loads(path.read_bytes()))
+    notebook = json.loads(path.read_bytes())
+    before, now = anchors_of(earlier), anchors_of(notebook)
     lost = [anchor for anchor in before if anchor not in now] if now else []
-    guesses = {anchor: _moved(root, anchor, before[anchor]) or _successor(anchor, before, now) for anchor in lost}
+    # Chapters share IDs such as "cell-9", so a cell that is still here hasn't moved, whatever other chapters contain.
+    kept = {cell.get("id") for cell in notebook["cells"]}
+    moved = {anchor: _moved(root, anchor, before[anchor]) for anchor in lost if before[anchor] not in kept}
+    guesses = {anchor: moved.get(anchor) or _successor(anchor, before, now) for anchor in lost}
     table = json.loads((root / TABLE).read_bytes())
     listed = table.get(page, {})
     table[page] = {old: target for old, target in listed.items() if old not in now}

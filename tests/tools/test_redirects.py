@@ -53,6 +53,12 @@ def test_an_anchor_follows_its_cell_or_falls_back_to_the_heading_above(root):
     }
 
 
+def test_a_renamed_heading_is_not_sent_to_another_chapter_with_the_same_heading_and_cell_id(root):
+    earlier = notebook(a="## How it works")
+    redirects(root, notebook(), earlier, "paxos")
+    assert redirects(root, earlier, notebook(a="## Elections")) == {"how-it-works": "elections"}
+
+
 def test_second_thoughts_leave_no_dead_redirect(root):
     earlier = notebook(a="# Latency")
     assert redirects(root, earlier, notebook(a="# Delay")) == {"latency": "delay"}
