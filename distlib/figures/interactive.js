@@ -19,7 +19,7 @@
     picture.innerHTML = table.frames[index].map(function (element) { return table.elements[element]; }).join("");
     var summary = table.summaries[index];
     if (output.textContent !== summary) output.textContent = summary;
-    description.textContent = table.alt + " " + summary;
+    description.textContent = [table.alt + " " + summary, table.descriptions[index]].join("\n").trim();
   }
   dials.forEach(function (dial) {
     dial.disabled = false;
@@ -28,4 +28,5 @@
     dial.addEventListener("input", show);
   });
   show();
-})(document.getElementById("IDENTIFIER"));
+  // The ID alone is ambiguous if two copies of a chapter are open in JupyterLab.
+})(document.currentScript?.closest("figure") ?? document.getElementById("IDENTIFIER"));

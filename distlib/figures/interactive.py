@@ -196,7 +196,7 @@ class Interactive(Shown):
     def _render(self) -> str:
         default = self.frame()
         elements: dict[str, int] = {}
-        frames, summaries, height = [], [], default.drawing.height
+        frames, summaries, descriptions, height = [], [], [], default.drawing.height
         for settings in self:
             frame = self.frame(**settings)
             if frame.drawing.width != default.drawing.width:
@@ -207,10 +207,12 @@ class Interactive(Shown):
             height = max(height, frame.drawing.height)
             frames.append([elements.setdefault(element, len(elements)) for element in frame.drawing.elements])
             summaries.append(frame.summary)
+            descriptions.append(frame.drawing.description)
         table = {
             "alt": self.alt,
             "values": [[dial.words(value) for value in dial.values] for dial in self.dials],
             "summaries": summaries,
+            "descriptions": descriptions,
             "frames": frames,
             "elements": list(elements),
         }

@@ -18,7 +18,7 @@ book.share = (() => {
   const plain = (words) => words.replace(/[[\]\\<>*_`]/g, "\\$&");
   /* Return a Markdown link that summarizes the result, followed by the figure's description. */
   const markdown = (link, words, picture) =>
-    [`[${plain([title(), words].filter(Boolean).join(": "))}](${link})`, plain(picture?.querySelector("desc")?.textContent ?? "")].join("\n\n").trim();
+    [`[${plain([title(), words].filter(Boolean).join(": "))}](${link})`, plain(picture?.querySelector("desc")?.textContent.split("\n")[0] ?? "")].join("\n\n").trim();
 
   /* The board's diagram is styled by the page, so give a copy of it the same styles inline. */
   const paintLike = (picture, copy) => {
