@@ -25,7 +25,7 @@ def next_bets(page: str) -> list[str]:
 
 @pytest.mark.parametrize(("chapter", "following"), list(pairwise(CHAPTERS)))
 def test_the_next_bet_leads_to_the_following_chapter(chapter: str, following: str) -> None:
-    assert next_bets(chapter) == [following]
+    assert next_bets(chapter) == [following], "the first link in **The next bet** must lead to the next chapter"
 
 
 @pytest.mark.parametrize("lab", LABS)

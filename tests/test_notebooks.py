@@ -98,22 +98,22 @@ class TestNotebook:
     """Rules for every notebook, including the labs."""
 
     def test_every_code_cell_was_run_in_order_without_error(self, path: Path) -> None:
-        assert execution_faults(read(path)) == []
+        assert execution_faults(read(path)) == [], "fix any cell that fails or warns, and run `make chapter`"
 
     def test_no_code_cell_is_long(self, path: Path) -> None:
-        assert long_cells(read(path)) == []
+        assert long_cells(read(path)) == [], "split the cell, or tag it `protocol` if it holds one class"
 
     def test_there_is_no_volatile_metadata(self, path: Path) -> None:
-        assert churn(read(path)) == []
+        assert churn(read(path)) == [], "run `make chapter`"
 
     def test_imports_name_their_distlib_module(self, path: Path) -> None:
-        assert import_faults(read(path)) == []
+        assert import_faults(read(path)) == [], "write `from distlib.module import name`"
 
     def test_every_image_has_alt_text(self, path: Path) -> None:
-        assert silent_pictures(read(path)) == []
+        assert silent_pictures(read(path)) == [], "describe each image in its alt text"
 
     def test_its_text_is_plain_markdown(self, path: Path) -> None:
-        assert directives(read(path)) == []
+        assert directives(read(path)) == [], "use plain Markdown, as docs/writing_a_chapter.md describes"
 
 
 @pytest.mark.parametrize("folder", sorted({path.parent for path in NOTEBOOKS}), ids=short)

@@ -55,7 +55,12 @@ def disagreements(cells):
 
 @pytest.mark.parametrize("page", CHAPTERS)
 def test_a_model_cell_agrees_with_its_reference(page):
-    assert disagreements(cells_of(page)) == []
+    remedy = "Correct the model cell, or its metadata `agrees`, which pairs expressions that must have equal values."
+    try:
+        found = disagreements(cells_of(page))
+    except (NameError, TypeError) as error:
+        pytest.fail(f"{error}. {remedy}")
+    assert not found, "\n".join([*found, remedy])
 
 
 def test_a_wrong_model_cell_is_found():
@@ -119,7 +124,7 @@ def rerun_faults(sources):
 @pytest.mark.parametrize("page", [page for page in NOTEBOOKS if "/lab_" not in page])  # labs change real systems
 def test_running_an_earlier_cell_again_gives_the_same_result(page):
     faults = rerun_faults([python_of(cell) for cell in cells_of(page)])
-    assert not faults, "\n".join(faults)
+    assert not faults, "\n".join([*faults, "Give each cell a variable or a generator of its own."])
 
 
 @pytest.mark.parametrize(

@@ -22,7 +22,7 @@ def paper_questions(notebook: dict[str, Any]) -> list[str]:
 
 @pytest.mark.parametrize("path", TEACHING_CHAPTERS, ids=short)
 def test_a_teaching_chapter_has_at_least_two_paper_questions(path: Path) -> None:
-    assert len(paper_questions(read(path))) >= 2
+    assert len(paper_questions(read(path))) >= 2, "begin two exercises like this: **3. On paper.**"
 
 
 def test_only_a_numbered_heading_in_the_text_counts_as_a_question() -> None:

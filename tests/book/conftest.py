@@ -15,6 +15,7 @@ import pytest
 from playwright.sync_api import Browser, Page, expect, sync_playwright
 
 from book.serve import make_server
+from make import CHROMIUM
 from tests.book.firefox import Firefox
 from tests.book.playing import ONLY_WANTED_BOARDS
 from tests.book.reader import DESK, PATIENCE_MILLISECONDS, SKIP_BETS, Reader
@@ -39,8 +40,7 @@ def book() -> Path:
 @pytest.fixture(scope="session")
 def browser() -> Iterator[Browser]:
     # The headless shell is the same engine without the browser's own interface, so it opens a window more quickly.
-    names = ("chromium-headless-shell", "chromium", "chromium-browser", "google-chrome", "google-chrome-stable")
-    program = next(filter(None, map(shutil.which, names)), None)
+    program = next(filter(None, map(shutil.which, CHROMIUM)), None)
     assert program, "these tests need Chromium or Chrome on the PATH; on Debian: apt-get install chromium"
     # Chromium refuses to run as root inside its sandbox. With hinting, the shell would space letters unlike a browser.
     arguments = [*QUIET, "--font-render-hinting=none"] + (["--no-sandbox"] if IS_ROOT else [])

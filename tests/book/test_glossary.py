@@ -28,4 +28,5 @@ def test_every_entry_points_to_a_chapter():
 
 @pytest.mark.parametrize(("term", "chapter"), ENTRIES)
 def test_a_term_occurs_in_the_prose_of_the_chapter_that_it_points_to(term, chapter):
-    assert re.search(rf"\b{re.escape(words(term))}", prose_of(chapter)), f"{chapter} never says {term!r}"
+    is_used = re.search(rf"\b{re.escape(words(term))}", prose_of(chapter)) is not None
+    assert is_used, f"{chapter} never says {term!r}. Use the term there, or update book/glossary.md."

@@ -33,7 +33,6 @@ def either_tab(request):
     return Tab(window.open, window.evaluate)
 
 
-@pytest.mark.always
 def test_edits_to_an_experiment_and_a_protocol_take_effect_and_survive_a_restart(book, either_tab):
     tab = either_tab
     with Server(book) as server:
@@ -94,7 +93,6 @@ def test_an_edit_reruns_the_first_dependent_result_and_marks_the_other_dependent
     tab.wait_for(4, "The cost is 3.")
 
 
-@pytest.mark.always
 def test_a_result_is_marked_when_its_own_code_changes_or_an_edit_that_it_needs_runs_again(server, tab):
     tab.open(server)
     for number, code in enumerate(["import random", "sample = random.random()", "sample", "'unrelated'"]):
@@ -173,7 +171,6 @@ def test_the_cells_above_run_while_the_reader_types(server, tab, page):
     assert "Wall time" in tab.run(EXPERIMENT)
 
 
-@pytest.mark.always
 def test_the_cells_above_run_when_the_reader_approaches_an_experiment_but_not_when_a_link_does(server, tab, page):
     tab.open(server)
     tab.do(EXPERIMENT, "cell.scrollIntoView(); for (const _ of [1, 2, 3]) await new Promise(requestAnimationFrame)")
@@ -184,7 +181,6 @@ def test_the_cells_above_run_when_the_reader_approaches_an_experiment_but_not_wh
     assert tab.run(1) == "42\n"
 
 
-@pytest.mark.always
 def test_a_saved_notebook_has_no_outputs_from_the_first_edit_onwards(server, tab, page):
     tab.open(server)
     mine = tab.change(EXPERIMENT, "$", " # mine")
@@ -269,7 +265,6 @@ def test_a_progress_bar_overwrites_its_line(server, tab):
     assert tab.run(1) == "first\n100%\n"
 
 
-@pytest.mark.always
 def test_every_kind_of_failure_is_explained_and_loses_no_edit(book, tab, page):
     with Server(book) as server:
         tab.open(server)
@@ -311,7 +306,6 @@ def test_every_kind_of_failure_is_explained_and_loses_no_edit(book, tab, page):
         assert tab.code(1) == "1 + 1"
 
 
-@pytest.mark.always
 def test_an_edit_is_offered_after_its_experiment_has_been_rewritten(server, tab, page):
     def last_edition(route):
         html = re.sub(r"(?s)(tag_experiment.*?<pre>).*?(</pre>)", r"\1my_bet = np\2", route.fetch().text(), count=1)
@@ -327,7 +321,6 @@ def test_an_edit_is_offered_after_its_experiment_has_been_rewritten(server, tab,
     assert tab.run(EXPERIMENT) == "60.0\n"
 
 
-@pytest.mark.always
 def test_a_bet_reaches_the_kernel_and_survives_an_edit_of_its_cell(server, tab, page):
     page.goto(f"{server.origin}/{VOTING}?token={server.token}")
     page.locator("form.bet input").fill("7")
@@ -363,7 +356,6 @@ def test_the_chinese_edition_answers_in_chinese(server, tab):
         assert re.fullmatch(f"[{mark}][^a-z]+", tab.run(1))
 
 
-@pytest.mark.always
 def test_each_edition_keeps_its_edit_and_offers_the_other_one(server, tab):
     tab.open(server, f"zh/{VOTING}")
     chinese = tab.change(EXPERIMENT, "$", " # first")

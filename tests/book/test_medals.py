@@ -39,7 +39,6 @@ def test_a_medal_keeps_its_clue_hidden_until_the_player_asks_for_it(board):
     expect(medal).to_contain_text("Start over first")
 
 
-@pytest.mark.always
 def test_a_medal_is_awarded_with_its_finding_and_kept_after_a_reload(board):
     press(board, "timer customer", "deliver customer>shop")
     expect(board.get_by_role("group", name="Shop", exact=True)).to_contain_text("No order yet")  # until it is saved

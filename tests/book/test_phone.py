@@ -142,7 +142,6 @@ def test_closing_a_puzzle_shows_its_poster_and_its_whole_story_and_keeps_the_mov
     expect(board.locator(".db-envelope:visible")).to_have_count(1)
 
 
-@pytest.mark.always
 def test_a_puzzle_that_is_won_on_a_phone_is_remembered_and_leads_to_the_next(phone):
     following = open_puzzle(phone, "a-shop-and-its-warehouse")
     board = enter(phone, "one-yes")

@@ -273,7 +273,6 @@ STOPPED_AT_THE_VIOLATION = [
 ]
 
 
-@pytest.mark.always
 def test_a_stored_link_that_stops_at_the_violation_still_plays_out_its_harm(page):
     page.goto("/book/puzzles.html")
     for name, run, harm in STOPPED_AT_THE_VIOLATION:
@@ -327,7 +326,6 @@ def test_a_hint_is_visible_to_a_mouse_user_and_forfeits_the_star(page: Page) -> 
     expect(board.locator(".db-facts")).to_contain_text(SHORTEST)
 
 
-@pytest.mark.always
 def test_markup_in_a_scene_is_shown_as_text(page: Page) -> None:
     page.goto("/book/index.html")
     page.locator(".db-board").wait_for()

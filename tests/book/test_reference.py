@@ -90,7 +90,7 @@ def code_of(path):
 
 @pytest.mark.parametrize("path", [*NOTEBOOKS, *sorted((ROOT / "book").glob("*.md"))], ids=short)
 def test_the_reference_lists_everything_that_a_page_uses(path):
-    assert unlisted(code_of(path)) == []
+    assert unlisted(code_of(path)) == [], "use only the public names that book/_ext/api_index.py lists"
 
 
 def test_live_cells_and_listings_count_as_code():

@@ -65,7 +65,6 @@ def test_a_win_in_a_later_round_neither_solves_the_first_nor_disturbs_it(page):
     expect(board.locator(".db-facts")).to_contain_text(verdict)
 
 
-@pytest.mark.always
 def test_a_hotfix_earns_a_star_only_if_it_is_broken_unaided_and_that_star_survives_a_reload(page):
     open_solved_puzzles(page)
     board = board_of(page, LIAR)

@@ -53,11 +53,12 @@ def printed(page: str, number: int) -> str:
 
 
 @pytest.mark.slow
-def test_a_page_prints_the_same_output_as_the_notebook(packed: Path) -> None:
-    sources = [(LIVE_CELLS[page][number]["source"], page, number) for page, number in CELLS]
-    for cell, answer in zip(CELLS, answers(packed, *sources), strict=True):
+def test_a_page_prints_the_same_output_as_the_notebook(packed: Path, is_selected) -> None:
+    cells = [cell for cell in CELLS if is_selected(cell[0])]
+    sources = [(LIVE_CELLS[page][number]["source"], page, number) for page, number in cells]
+    for cell, answer in zip(cells, answers(packed, *sources), strict=True):
         expected = f'"{INSTEAD[cell]}" fails' if cell in INSTEAD else printed(*cell).strip()
-        assert expected in answer, cell
+        assert expected in answer, f"{cell}: a `live` cell must print the same without numpy, or lose its tag"
         assert cell not in INSTEAD or "<figure" in answer, cell  # the shortest counterexample is drawn
 
 
@@ -75,9 +76,9 @@ print(explore(tpc.banks(1), always={"atomic": tpc.all_or_nothing}))"""
 
 
 @pytest.mark.slow
-def test_a_page_accepts_the_right_answers(packed: Path) -> None:
+def test_a_page_accepts_the_right_answers(packed: Path, is_selected) -> None:
     asked = []
-    for page, number in CELLS:
+    for page, number in (cell for cell in CELLS if is_selected(cell[0])):
         if found := re.search(r"(\w+\.exercises\.\w+)\.check", LIVE_CELLS[page][number]["source"]):
             asked.append((f"{found[1]}.check({found[1]}.right[0])", page, number))
     for question, answer in zip(asked, answers(packed, *asked), strict=True):

@@ -67,7 +67,9 @@ def test_a_replay_opens_how_it_works_if_the_chapter_has_that_section(chapter):
     cells = json.loads((ROOT / "chapters" / f"{chapter}.ipynb").read_text(encoding="utf-8"))["cells"]
     text = "\n".join("".join(cell["source"]) for cell in cells if cell["cell_type"] == "markdown")
     anchors = [make_id(heading) for heading in re.findall(r"(?m)^##+ (.*)", text)]
-    assert REPLAYS[chapter].section in ([one for one in anchors if one.startswith("how-it-works")] or anchors)
+    assert REPLAYS[chapter].section in ([one for one in anchors if one.startswith("how-it-works")] or anchors), (
+        "update the anchor of this chapter's replay in book/game/replays"
+    )
 
 
 @EVERY_REPLAY

@@ -22,6 +22,10 @@ RELEASED = {release: read(PROMISES / "pages" / f"cells_{release}.json.gz") for r
 EACH_RELEASE = [pytest.param(release, marks=when_to_run(release)) for release in RELEASED]
 TODAY = all_cells()
 OLD = json.loads((ROOT / "book/old_cells.json").read_text(encoding="utf-8"))
+REMEDY = (
+    "If you renamed a variable, add its old name to OLD_NAMES in tools/bundle_python.py. If you rewrote, moved or "
+    "removed the cell, copy its entry from the release's built _static/live/cells.json to book/old_cells.json."
+)
 
 
 def page_today(cell):
@@ -48,29 +52,31 @@ def place_today(cell, *, knows_number=True):
 
 
 @pytest.mark.parametrize("release", RELEASED)
-def test_an_edited_cell_is_offered_at_the_same_cell_as_a_link_to_it(release):
+def test_an_edited_cell_is_offered_at_the_same_cell_as_a_link_to_it(is_selected, release):
     # The browser stores an edited cell without its position, so the text alone has to identify it.
     editable = [cell for cell in RELEASED[release] if cell["page"] != "book/puzzles" and not cell["drawn"]]
+    editable = [cell for cell in editable if is_selected(cell["page"]) or is_selected(page_today(cell))]
     editable = [cell for cell in editable if not was_removed(cell)]  # such an edit is offered at any similar cell
     moved = [cell for cell in editable if place_today(cell, knows_number=False) != place_today(cell)]
-    assert [(cell["page"], cell["number"]) for cell in moved] == []
+    assert [(cell["page"], cell["number"]) for cell in moved] == [], REMEDY
 
 
 @pytest.mark.parametrize("release", EACH_RELEASE)
-def test_a_released_cell_finds_every_name_that_it_uses(packed, release):  # noqa: F811
+def test_a_released_cell_finds_every_name_that_it_uses(packed, is_selected, release):  # noqa: F811
     current = {(page, cell["source"]) for page, cells in TODAY.items() for cell in cells}  # tested with today's pages
     cells = [cell for cell in RELEASED[release] if not cell["drawn"] and (cell["page"], cell["code"]) not in current]
+    cells = [cell for cell in cells if is_selected(cell["page"]) or is_selected(page_today(cell))]
     answers = ask_page(packed, "cells.answer", *((cell["code"], *place_today(cell)) for cell in cells))
     errors = {
         (cell["page"], cell["number"]): re.findall(r"(?:Name|Attribute|Import|Type)Error: .*", answer)
         for cell, answer in zip(cells, answers, strict=True)
     }
-    assert {place: found for place, found in errors.items() if found} == {}
+    assert {place: found for place, found in errors.items() if found} == {}, REMEDY
 
 
 @pytest.mark.parametrize("release", EACH_RELEASE)
 @pytest.mark.parametrize(("function", "drawn"), [("cells.play", False), ("figure_to_game.play", True)])
-def test_every_step_of_a_shared_run_is_replayed(packed, release, function, drawn):  # noqa: F811
+def test_every_step_of_a_shared_run_is_replayed(packed, is_selected, release, function, drawn):  # noqa: F811
     links = [
         (cell["code"], *place_today(cell), run)
         for cell in RELEASED[release]
@@ -78,9 +84,10 @@ def test_every_step_of_a_shared_run_is_replayed(packed, release, function, drawn
         if cell["drawn"] == drawn
     ]
     assert len(links) > 40
+    links = [link for link in links if is_selected(link[1])]
     broken = {
         link[1:3]: answer[:300]
         for link, answer in zip(links, ask_page(packed, function, *links), strict=True)
         if f'class="ds-game" data-run="{link[3]}"' not in answer
     }
-    assert broken == {}
+    assert broken == {}, REMEDY

@@ -1,8 +1,8 @@
 """The notebooks of every release still run, and their outputs still mean the same.
 
 A cell that is still in today's notebook isn't run here, because `pytest --nbval` checks its stored output. That output
-is compared with the release's instead. The other cells are run, by `make test-all` for the latest release and by
-`make release-test` for the earlier ones.
+is compared with the release's instead. The other cells are run, by `make test-all` for a sample of the latest release's
+notebooks (see tests/tiers.py), and by `make release-test` for all the others.
 """
 
 from __future__ import annotations
@@ -42,6 +42,7 @@ CORRECTED_IN_EVERY_RELEASE = {
         "the tick named a lossy network, but without timeouts a lost message blocks the participants"
     ),
 }
+REMEDY = "Released code must keep its results. If one was wrong, say why in CORRECTED_IN_EVERY_RELEASE in this file."
 
 STATES = re.compile(r"(\d[\d,]*)(?=\s+(?:\w+\s+)?states)")
 TOLERANCE = re.compile(r"\s+\(within\s+(?:[\d.]+\s+%|sampling\s+error|3\s+standard\s+errors)\)")
@@ -145,7 +146,7 @@ def faults(shell: InteractiveShell, released: Cells, code: dict[int, str], relea
 def test_the_stored_output_of_an_unchanged_cell_means_the_same(release: str, chapter: str) -> None:
     released = promise_of(release)["notebooks"][chapter]
     found = changes_in_stored_outputs(released, todays_notebooks().get(chapter, []), release)
-    assert not found, "\n\n".join(found)
+    assert not found, "\n\n".join([*found, REMEDY])
 
 
 @pytest.mark.filterwarnings("default")
@@ -160,7 +161,7 @@ def test_a_released_notebook_runs_and_its_outputs_mean_the_same(
     released = promise_of(release)["notebooks"][chapter]
     code = changed_code(released, todays_notebooks().get(chapter, []))
     found = faults(shell, released, code, release)
-    assert not found, "\n\n".join(found)
+    assert not found, "\n\n".join([*found, REMEDY])
 
 
 @pytest.mark.parametrize(
