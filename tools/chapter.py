@@ -39,6 +39,7 @@ from nbclient.exceptions import CellExecutionError, CellTimeoutError
 
 from book.checks import collapse, folded_cells
 from distlib._console import tolerate_any_encoding
+from tools._folded_outputs import fold_output
 from tools._redirects import write_redirects
 from tools._slide_review import faults
 from tools._slide_selection import read_deck
@@ -190,6 +191,9 @@ def canonical(notebook: nbformat.NotebookNode) -> str:
             cell.metadata["jupyter"] = nbformat.from_dict(folds)
         if cell.cell_type == "code":
             cell.outputs = _merged([output for output in map(_still, cell.outputs) if output is not None])
+            # Printed text is stored as it is, because nbval compares it with the kernel's stream.
+            if ["text/html" in output.get("data", {}) for output in cell.outputs] == [True]:
+                fold_output(cell)
     shown = [output.data for cell in notebook.cells for output in cell.get("outputs", []) if "data" in output]
     for data in shown:
         if "text/html" in data:

@@ -6,11 +6,13 @@ import json
 from pathlib import Path
 from typing import Any
 
-from nbformat.v4 import new_code_cell, new_markdown_cell
+from nbformat.v4 import new_code_cell, new_markdown_cell, to_notebook
 from sphinx.application import Sphinx
 
 from book.checks import collapse, english_cells, folded_cells
 from distlib.browser.cells import TAUGHT
+from distlib.figures._folding import SHOW
+from tools._folded_outputs import fold_output
 
 NEEDS = """\
 *This notebook is a page of* Distributed Systems by Experiment. *It needs the `distlib` package that comes with the
@@ -33,8 +35,11 @@ SETUP_IN_CHINESE = f"""\
 
 
 def for_download(notebook: dict[str, Any], language: str = "en") -> dict[str, Any]:
-    """Add the note and the set-up cell to a notebook, in the language of its edition, and return it."""
+    """Return a notebook with the note, the set-up cell and folded solutions, in the language of its edition."""
     needs, code = (NEEDS_IN_CHINESE, SETUP_IN_CHINESE) if language == "zh_CN" else (NEEDS, SETUP)
+    notebook = to_notebook(notebook)
+    for cell in notebook["cells"]:
+        fold_output(cell, "显示输出" if language == "zh_CN" else SHOW)
     notebook["cells"][:0] = [new_markdown_cell(needs, id="needs"), new_code_cell(code, id="needs-claims")]
     return notebook
 

@@ -15,9 +15,9 @@ from tools.stored_figures import inlined
 
 
 def take_out(app: Sphinx, doctree: nodes.document) -> None:
-    """Unpack the drawings of a page's figures, and remove their embedded style sheets."""
+    """Unpack the drawings of a page's figures, and remove the style sheets and folds that only notebooks need."""
     for node in doctree.findall(nodes.raw):
-        if 'class="ds-figure' in node.astext():
+        if re.search('class="ds-(figure|fold)', node.astext()):
             node[0] = nodes.Text(re.sub(r"<style>.*?</style>", "", inlined(node.astext()), flags=re.DOTALL))
 
 

@@ -16,6 +16,7 @@ from distlib._hooks import BOARD_FILE, BOARD_SCENE, DIAL_FIGURE, DIAL_LABEL
 from distlib.browser._board.scene import translated
 from distlib.browser.translation import Say, Words, in_lines
 from distlib.figures.interactive import Interactive
+from tools.stored_figures import rewritten
 from tools.translation.segments import in_output
 
 START = """\
@@ -63,7 +64,7 @@ def _translate_displays(shell: Any, say: Say) -> None:
             return message
         data = content["data"] = dict(content["data"])  # The original belongs to the caller of `display`.
         if "text/html" in data:
-            data["text/html"] = in_output(data["text/html"], say)
+            data["text/html"] = rewritten(data["text/html"], lambda html: in_output(html, say))
         if "text/plain" in data:
             data["text/plain"] = in_lines(data["text/plain"], say)
         return message
