@@ -7,7 +7,7 @@ The theme has no options for any of this, so the extension edits the finished pa
 - Font Awesome is removed, because `book.css` draws the few icons that the pages need.
 - The search index and its scripts are loaded only by the search page.
 - A rule in one of the large style sheets is dropped if it requires a class that no page or script mentions.
-- The board's scripts and style sheets lose the comments that have lines to themselves.
+- The book's and the board's scripts and style sheets lose the comments that have lines to themselves.
 - The book's font is embedded in `book.css`, so that the text is never laid out a second time when the font arrives.
 
 Sphinx copies the original style sheets again whenever it writes a page, so a class that a later edit introduces gets
@@ -28,6 +28,7 @@ import tinycss2  # type: ignore[import-untyped]
 from sphinx.application import Sphinx
 
 LARGE_STYLE_SHEETS = ("styles/pydata-sphinx-theme.css", "sphinx-design.min.css", "mystnb.*.css")
+OWN_FILES = ("*.js", "*.css", "live/*.js", "live/*.css")
 ICON_SCRIPT = re.compile(r'<script defer src="[^"]*/fontawesome\.js[^"]*"></script>')
 SEARCH_SCRIPTS = re.compile(r'<script src="[^"]*\b(?:searchtools|language_data|searchindex)\.js"></script>')
 HIDDEN_TOGGLES = re.compile(r'<button class="pst-navbar-icon sidebar-toggle .*?</button>', re.DOTALL)
@@ -117,7 +118,9 @@ def lighten(app: Sphinx, exception: Exception | None) -> None:
     for pattern in LARGE_STYLE_SHEETS:
         for path in static.glob(pattern):
             path.write_text(lighter_style_sheet(path.read_text(encoding="utf-8"), used), encoding="utf-8")
-    for path in (*static.glob("board/*.js"), *static.glob("board/*.css")):
+    sources = Path(app.srcdir, "book/_static")  # Other people's files keep their comments, which include licences.
+    ours = [static / path.relative_to(sources) for kind in OWN_FILES for path in sources.glob(kind)]
+    for path in (*ours, *static.glob("board/*.js"), *static.glob("board/*.css")):
         path.write_text(without_comments(path.read_text(encoding="utf-8")), encoding="utf-8")
     own = static / "book.css"
     own.write_text(with_fonts(own.read_text(encoding="utf-8"), static), encoding="utf-8")
