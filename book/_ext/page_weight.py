@@ -28,7 +28,8 @@ import tinycss2  # type: ignore[import-untyped]
 from sphinx.application import Sphinx
 
 LARGE_STYLE_SHEETS = ("styles/pydata-sphinx-theme.css", "sphinx-design.min.css", "mystnb.*.css")
-OWN_FILES = ("*.js", "*.css", "live/*.js", "live/*.css")
+OWN_FILES = ("*.js", "*.css", "live/*.css")
+"""The scripts in `live` are left as they are, because the worker has a checksum."""
 ICON_SCRIPT = re.compile(r'<script defer src="[^"]*/fontawesome\.js[^"]*"></script>')
 SEARCH_SCRIPTS = re.compile(r'<script src="[^"]*\b(?:searchtools|language_data|searchindex)\.js"></script>')
 HIDDEN_TOGGLES = re.compile(r'<button class="pst-navbar-icon sidebar-toggle .*?</button>', re.DOTALL)
