@@ -28,4 +28,5 @@
     dial.addEventListener("input", show);
   });
   show();
-})(document.getElementById("IDENTIFIER"));
+  // The ID alone is ambiguous if two copies of a chapter are open in JupyterLab.
+})(document.currentScript?.closest("figure") ?? document.getElementById("IDENTIFIER"));
