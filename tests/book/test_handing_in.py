@@ -12,7 +12,7 @@ from playwright.sync_api import expect
 
 from tests.book.reader import DESK, Reader
 from tools.lab import CHAPTERS, as_in_lab
-from tools.site.check import PANEL
+from tools.site.check import PANEL, open_notebook
 
 pytestmark = pytest.mark.release
 
@@ -50,8 +50,9 @@ def test_half_a_chapter_that_was_run_and_saved_opens_untrusted_with_drawings_and
     dial = next(place for place, cell in enumerate(cells) if "tpc.crash_dial" in cell.source)
     reader = Reader(browser, address, "light", DESK)
     page = reader.page
-    page.goto(address.format("mine.ipynb"))
-    expect(page.locator("#jp-main-statusbar")).to_contain_text("Idle")
+    # JupyterLab renders most cells only when the browser is idle, which it may never be while other tests are running.
+    page.add_init_script("requestIdleCallback = (work) => setTimeout(work, 0, { timeRemaining: () => 1000 })")
+    open_notebook(page, address.format("mine.ipynb"))
     page.evaluate(f"({PANEL}).content.activeCellIndex = {max(solution, dial) + 1}")
     page.evaluate("jupyterapp.commands.execute('notebook:run-all-above')")
     expect(page.locator(".jp-RenderedHTML .ds-figure svg").first).to_be_attached()
@@ -65,14 +66,13 @@ def test_half_a_chapter_that_was_run_and_saved_opens_untrusted_with_drawings_and
     assert "error" not in {output.output_type for output in outputs}
     saved.metadata["authors"] = [{"name": "Ann"}]  # No signature covers this version.
     nbformat.write(saved, tmp_path / "handed_in.ipynb")
-    page.goto(address.format("handed_in.ipynb"))
-    names = [output.get("data", {}).get("text/plain", "") for output in outputs]
+    open_notebook(page, address.format("handed_in.ipynb"))
     drawings = page.locator("img.ds-drawing")
-    expect(drawings).to_have_count(sum(name.startswith(("[Figure", "[Plot", "[Interactive")) for name in names))
+    expect(drawings).to_have_count(text.count("<img "))
     for drawing in drawings.all():
         expect(drawing).not_to_have_js_property("naturalWidth", 0)
     expect(page.locator(".jp-Notebook details:not([open])")).to_have_count(text.count("<details>"))
-    listing = page.locator(".ds-source", has_text="def on_ask").first
+    listing = page.locator(".jp-Notebook .jp-Cell").nth(solution).locator(".ds-source")
     expect(listing).to_be_hidden()
     page.locator("summary.ds-fold").first.click()
     expect(listing).to_be_visible()
