@@ -27,12 +27,19 @@ def test_a_download_knows_the_names_that_the_page_imports_for_every_cell(languag
     assert in_download == in_page
 
 
+def test_a_download_folds_a_printed_solution_with_plain_html():
+    printed = {"output_type": "stream", "name": "stdout", "text": ["4\n", "2"]}
+    cell = {"cell_type": "code", "source": [], "metadata": {"tags": ["hide-output"]}, "outputs": [printed]}
+    (output,) = for_download({"cells": [cell], "metadata": {}}).cells[-1].outputs
+    assert output.data["text/html"].endswith("</summary><pre>4\n2</pre></details>")
+
+
 @pytest.mark.browser
 def test_a_stored_dial_works_in_a_viewer_that_runs_scripts(browser):
     def draw(word):
         return Figure(Drawing(90, 30, (text(10, 20, word),)), alt=word, caption="A word.")
 
     with browser.new_page() as tab:
-        tab.set_content(page(stored(dial(draw, "word", ("一", "二"), "一").html)))
-        tab.get_by_role("slider").press("End")
-        assert tab.locator("svg text").text_content() == "二"
+        tab.set_content(page(stored(dial(draw, "word", ("一", "二"), "一").html) * 2))  # two copies with the same IDs
+        tab.get_by_role("slider").last.press("End")
+        assert tab.locator("svg text").all_text_contents() == ["一", "二"]

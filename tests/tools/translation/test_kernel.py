@@ -8,6 +8,7 @@ import pytest
 
 from tests.repository import ROOT
 from tools import chapter
+from tools.stored_figures import inlined
 from tools.translation.kernel import START
 
 CELLS = {
@@ -29,6 +30,9 @@ draw = lambda size: Frame(Drawing(90, 90, ()), 'in doubt')
 dials = [Dial('size', (1, 2), 1, 'in doubt')]
 row, picture = Interactive(draw, dials, alt='A dial.', caption='A dial.').widget().children
 '>存疑</output>' in picture.value and row.children[0].description == '存疑'""",
+    "figure": """\
+from distlib.figures.figure import Figure
+Figure('<svg viewBox="0 0 90 90"><text>in doubt</text></svg>', alt='in doubt', caption='A label.')""",
     "board": """\
 from distlib import board
 from distlib.puzzles import puzzle
@@ -60,6 +64,12 @@ def outputs(tmp_path_factory):
 
 def test_printed_text_is_translated(outputs):
     assert "".join(output.text for output in outputs["printed"]) == "存疑\n"
+
+
+def test_a_drawing_is_translated_and_remains_an_image(outputs):
+    html = outputs["figure"][0].data["text/html"]
+    assert 'alt="存疑"' in html
+    assert "<text>存疑</text>" in inlined(html)
 
 
 def test_the_result_of_a_cell_is_translated(outputs):
