@@ -27,7 +27,7 @@ def of_arrows(trace: Trace, arrows: Sequence[Arrow], labels: Mapping[Any, str]) 
     """Describe each message's departure and its arrival. A broadcast departs in one sentence."""
     broadcasts: dict[tuple[str, int | None, str], list[Arrow]] = defaultdict(list)
     for arrow in arrows:
-        label = labels[arrow.send.value] or "message"
+        label = str(labels[arrow.send.value] or "message").strip()
         label = f"{arrow.times} × {label}" if arrow.times > 1 else label
         sender, receiver = arrow.send.node, arrow.end.node
         broadcasts[sender, arrow.send.cause, label].append(arrow)
