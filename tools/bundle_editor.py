@@ -11,8 +11,8 @@ import re
 from collections.abc import Mapping
 from pathlib import Path
 
-from tools import _npm
-from tools._npm import flat
+from tools._programs import npm
+from tools._programs.npm import flat
 
 PACKAGES = json.loads(Path(__file__).with_suffix(".json").read_text(encoding="utf-8"))
 """The npm packages with their checksums, in npm's format (SHA-512 in Base64)."""
@@ -24,7 +24,7 @@ def fetch_editor(folder: Path, archives: Mapping[str, Path]) -> None:
     sums = folder / "sums.json"
     if sums.is_file() and json.loads(sums.read_text(encoding="utf-8")) == PACKAGES:
         return
-    names = [*map(_npm.name_of, PACKAGES)]
+    names = [*map(npm.name_of, PACKAGES)]
     if not all(name in archives for name in names):
         print("CodeMirror wasn't downloaded, so long cells will have a plain editor without line numbers.")
         return
@@ -36,8 +36,8 @@ def fetch_editor(folder: Path, archives: Mapping[str, Path]) -> None:
 
 def unpack(package: Path, target: Path) -> None:
     """Extract a package's module with its licence, rewriting its imports to refer to files in the same directory."""
-    about = json.loads(_npm.read(package, "package.json"))
-    code = _npm.read(package, about["exports"]["import"].removeprefix("./")).decode()
+    about = json.loads(npm.read(package, "package.json"))
+    code = npm.read(package, about["exports"]["import"].removeprefix("./")).decode()
     code = IMPORTED.sub(lambda found: f'{found[1]}"./{flat(found[3])}.js"', code)
-    licence = _npm.read(package, "LICENSE").decode()
+    licence = npm.read(package, "LICENSE").decode()
     target.write_text(f"/* {about['name']} {about['version']}\n{licence}*/\n{code}", encoding="utf-8")

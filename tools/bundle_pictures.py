@@ -14,7 +14,7 @@ from pathlib import Path
 from book.game import games
 from book.game.cartoons import props_in
 from book.game.pieces import PICTURES
-from tools import _npm
+from tools._programs import npm
 
 PACKAGE = {
     "@iconify-json/fluent-emoji-flat@1.2.6": (
@@ -57,12 +57,12 @@ def fetch_pictures(sheet: Path, archives: Mapping[str, Path]) -> None:
     rules = _style_sheet()
     if sheet.is_file() and sheet.read_text(encoding="utf-8") == rules:
         return
-    (package,) = map(_npm.name_of, PACKAGE)
+    (package,) = map(npm.name_of, PACKAGE)
     if package not in archives:
         print("The puzzles' pictures weren't downloaded, so the games will show line icons instead.")
         sheet.touch()
         return
-    emoji = json.loads(_npm.read(archives[package], "icons.json"))["icons"]
+    emoji = json.loads(npm.read(archives[package], "icons.json"))["icons"]
     drawings = {name: each["body"] for name, each in emoji.items()}
     drawings["tail"] = _tail(drawings["horse"])
     folder = sheet.with_name("pictures")

@@ -28,7 +28,8 @@ from book.game import in_pages
 from book.kernel.needs import code_of, needs
 from book.kernel.needs import used as used
 from distlib.browser.cells import MISSING
-from tools import _npm, bundle_editor, bundle_pictures
+from tools import bundle_editor, bundle_pictures
+from tools._programs import npm
 
 ROOT = Path(__file__).parents[1]
 PACKAGE = {"pyodide@0.29.5": "TkYrUv9m8QmfImADKRmpwZulL48E0uUaBSO+dvRQKyAJc0qh9gu7jn8btyHPh3NZm1r2IH2YrJhIr7Q2B9urAw=="}
@@ -69,7 +70,7 @@ def main(folder: Path, book: Path = ROOT, words: Mapping[str, Any] = MappingProx
     """Download Pyodide if necessary, and pack the package and a book's cells. `words` holds any translations."""
     folder.mkdir(parents=True, exist_ok=True)
     if book == ROOT:  # Translated editions share these files.
-        archives = _npm.downloaded(PACKAGES)
+        archives = npm.downloaded(PACKAGES)
         fetch(folder, archives)
         bundle_editor.fetch_editor(folder / "codemirror", archives)
         bundle_pictures.fetch_pictures(folder / "pictures.css", archives)
@@ -88,7 +89,7 @@ def main(folder: Path, book: Path = ROOT, words: Mapping[str, Any] = MappingProx
 
 def download() -> None:
     """Download the npm packages, and exit with a failure if any is still missing."""
-    if len(_npm.downloaded(PACKAGES)) < len(PACKAGES):
+    if len(npm.downloaded(PACKAGES)) < len(PACKAGES):
         sys.exit(1)
 
 
@@ -98,7 +99,7 @@ def fetch(folder: Path, archives: Mapping[str, Path]) -> None:
         print("Pyodide wasn't downloaded, so readers will be able to read the code but not run it.")
         return
     for name in PYODIDE:
-        (folder / name).write_bytes(_npm.read(archives["pyodide"], name))
+        (folder / name).write_bytes(npm.read(archives["pyodide"], name))
     (folder / "LICENCE.txt").write_text(LICENCE, encoding="utf-8")
 
 

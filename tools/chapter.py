@@ -39,11 +39,11 @@ from nbclient.exceptions import CellExecutionError, CellTimeoutError
 
 from book.checks import collapse, folded_cells
 from distlib._console import tolerate_any_encoding
-from tools._folded_outputs import fold_output
-from tools._redirects import write_redirects
-from tools._slide_review import faults
-from tools._slide_selection import read_deck
-from tools._stale_numbers import stale_numbers
+from tools._chapter.redirects import write_redirects
+from tools._chapter.stale_numbers import stale_numbers
+from tools._lab.folded_outputs import fold_output
+from tools._slides.review import faults
+from tools._slides.selection import read_deck
 from tools.outputs import WIDGET_VIEW, difference
 from tools.stored_figures import stored
 

@@ -37,9 +37,9 @@ from book.kernel import machine
 from distlib._console import tolerate_any_encoding
 from distlib.figures._folding import SHOW, TAG
 from tools import chapter
-from tools._folded_outputs import fold_output
-from tools._lab_sections import sections_of, split_at_headings, with_links_to_cells
-from tools._old_workbooks import migrate, with_plain_folds
+from tools._lab.folded_outputs import fold_output
+from tools._lab.old_workbooks import migrate, with_plain_folds
+from tools._lab.sections import sections_of, split_at_headings, with_links_to_cells
 from tools.bets import ANSWER, HINT, SEQUEL, waiting
 from tools.chapter import KERNEL, LANGUAGE
 from tools.outputs import WIDGET_VIEW

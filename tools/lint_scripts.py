@@ -9,7 +9,7 @@ from tempfile import TemporaryDirectory
 
 from playwright._impl._driver import compute_driver_executable
 
-from tools._npm import npm_command
+from tools._programs.npm import npm_command
 
 ROOT = Path(__file__).parents[1]
 FOLDER = ROOT / "build" / "eslint"

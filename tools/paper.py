@@ -24,8 +24,8 @@ from bs4 import BeautifulSoup, Tag
 from playwright.sync_api import Browser, BrowserType, Error, ViewportSize, sync_playwright
 
 from book.definitions import Passage, definition
-from tools._built_pages import parse, read_page, resources
-from tools._for_paper import list_sources, number_of, rework
+from tools._paper.pages import list_sources, number_of, rework
+from tools.site._built_pages import parse, read_page, resources
 from tools.translate import pages_of_book
 
 ROOT = Path(__file__).parents[1]
@@ -192,7 +192,7 @@ def one_page(folder: Path, names: list[str], numbers: Mapping[str, int] = Mappin
             articles += parse(f'<article class="bd-article"><h1>{words[name]}</h1>{html}</article>').select("article")
     for article in articles:
         list_sources(article, words)
-    look = Path(__file__).with_suffix(".css").read_text(encoding="utf-8") + "".join(map(_running_head, articles))
+    look = (ROOT / "tools/_paper/paper.css").read_text(encoding="utf-8") + "".join(map(_running_head, articles))
     version = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))["project"]["version"]
     licence = "".join(escape(line.get_text()) for line in cover.select("p.copyright"))
     html = f"""<!doctype html>

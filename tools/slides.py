@@ -33,9 +33,8 @@ from typing import Any
 from bs4 import Tag
 
 from distlib._console import tolerate_any_encoding
-from tools._built_pages import parse, read_page, remove_sample_bets, resources
-from tools._slide_review import as_text, faults
-from tools._slide_selection import (
+from tools._slides.review import as_text, faults
+from tools._slides.selection import (
     HEADINGS,
     ONLY_ON_SCREEN,
     Block,
@@ -46,6 +45,7 @@ from tools._slide_selection import (
     read_deck,
     split,
 )
+from tools.site._built_pages import parse, read_page, remove_sample_bets, resources
 
 ROOT = Path(__file__).parents[1]
 PAGES = ROOT / "build" / "_build" / "html" / "chapters"
@@ -112,7 +112,7 @@ def slides(page: str, notebook: dict[str, Any]) -> str:
         raise StalePageError(f"The page of “{title}” doesn't match its notebook. Build it again with `make book`.")
     for passage in article.select(ONLY_ON_SCREEN):
         passage.extract()
-    look, script = (Path(__file__).with_suffix(suffix).read_text(encoding="utf-8") for suffix in (".css", ".js"))
+    look, script = ((ROOT / f"tools/_slides/slides{suffix}").read_text(encoding="utf-8") for suffix in (".css", ".js"))
     return f"""<!doctype html>
 <html lang="{language}" data-theme="light"><head><meta charset="utf-8"><title>{title}</title>
 <meta name="viewport" content="width=device-width, initial-scale=1"><link rel="icon" href="data:,">

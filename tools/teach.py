@@ -20,8 +20,8 @@ from shutil import copy, copytree, ignore_patterns, make_archive, rmtree
 from distlib._console import tolerate_any_encoding
 from distlib.project.exam import SUBJECTS
 from distlib.project.grader._results_file import BUDGET_SECONDS
-from tools._exam_questions import questions
-from tools._ten_servers import answer_key, question_sheet
+from tools._teach.questions import questions
+from tools._teach.ten_servers import answer_key, question_sheet
 
 ROOT = Path(__file__).parents[1]
 PROJECTS = ("store", "job")

@@ -12,7 +12,7 @@ from sphinx.application import Sphinx
 from book.checks import collapse, english_cells, folded_cells
 from distlib.browser.cells import TAUGHT
 from distlib.figures._folding import SHOW
-from tools._folded_outputs import fold_output
+from tools._lab.folded_outputs import fold_output
 
 NEEDS = """\
 *This notebook is a page of* Distributed Systems by Experiment. *It needs the `distlib` package that comes with the

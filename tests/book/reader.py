@@ -11,7 +11,7 @@ import pytest
 from playwright.sync_api import Browser, BrowserContext, Locator, Page, Route
 
 from tests.repository import pages_in_order
-from tools._npm import downloaded, read
+from tools._programs.npm import downloaded, read
 
 THEMES = ("light", "dark")
 PAGES = pages_in_order()

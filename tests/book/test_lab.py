@@ -16,7 +16,7 @@ from playwright.sync_api import Browser, Locator, Page, expect
 
 from tests.book.reader import DESK, Reader
 from tests.repository import ROOT
-from tools._lab_sections import with_links_to_cells
+from tools._lab.sections import with_links_to_cells
 from tools.chapter import KERNEL
 from tools.site.check import PANEL
 

@@ -16,7 +16,7 @@ from book._ext.old_anchors import TABLE, destination
 from tests.chapters import CHAPTERS
 from tests.promise import records
 from tests.repository import ROOT, pages_in_order, read, source_of
-from tools._redirects import anchors_of
+from tools._chapter.redirects import anchors_of
 
 PAGES = [f"chapters/{chapter}" for chapter in CHAPTERS]
 REDIRECTS = json.loads((ROOT / TABLE).read_bytes())

@@ -24,9 +24,9 @@ from tests.book.term import SAVED_NOTEBOOKS, autosave, follow_link, nginx, resto
 from tests.book.test_publishing import SUBPATH, StrictHost
 from tests.repository import ROOT
 from tools import paper
-from tools._built_pages import parse, read_page
 from tools.site import check, lite, notebooks, wheels
 from tools.site.__main__ import build
+from tools.site._built_pages import parse, read_page
 from tools.site.check import PANEL, cells_of, open_notebook, run_cell
 
 pytestmark = pytest.mark.release

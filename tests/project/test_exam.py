@@ -11,7 +11,7 @@ from distlib.project import exam
 from distlib.project.exam import SUBJECTS, Server, judge, ten
 from distlib.transactions import two_phase_commit as tpc
 from tests.repository import ROOT
-from tools._ten_servers import answer_key, question_sheet, until_harm
+from tools._teach.ten_servers import answer_key, question_sheet, until_harm
 
 NAME = "two_phase_commit"
 

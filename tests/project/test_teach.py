@@ -8,9 +8,9 @@ from zlib import crc32
 import pytest
 
 from tests.repository import ROOT
-from tools._exam_calculations import CALCULATIONS
-from tools._exam_questions import SITUATIONS, questions
-from tools._exam_reasoning import REASONING
+from tools._teach.calculations import CALCULATIONS
+from tools._teach.questions import SITUATIONS, questions
+from tools._teach.reasoning import REASONING
 
 FUNCTIONS = {"exp": math.exp, "sqrt": math.sqrt, "Φ": NormalDist().cdf}
 

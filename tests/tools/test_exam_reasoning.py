@@ -6,7 +6,7 @@ from random import Random
 
 import pytest
 
-from tools import _exam_reasoning as exam
+from tools._teach import reasoning as exam
 
 
 @pytest.fixture(params=[range(10), pytest.param(range(10, 100), marks=pytest.mark.release)], ids=["sample", "sweep"])

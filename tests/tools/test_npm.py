@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from tools import _npm
+from tools._programs import npm
 
 CONTENT = b"an archive"
 PACKAGES = {"@scope/name@1.0": base64.b64encode(hashlib.sha512(CONTENT).digest()).decode()}
@@ -27,32 +27,32 @@ def commands(tmp_path, monkeypatch):
             Path(command[command.index("--pack-destination") + 1], "scope-name-1.0.tgz").write_bytes(CONTENT)
 
     monkeypatch.setenv("PATH", str(tmp_path))
-    monkeypatch.setattr(_npm, "DOWNLOADS", tmp_path)
-    monkeypatch.setattr(_npm, "_run", run)
+    monkeypatch.setattr(npm, "DOWNLOADS", tmp_path)
+    monkeypatch.setattr(npm, "_run", run)
     return asked
 
 
 def test_a_machine_without_npm_gets_it_from_pip_and_downloads_a_package_once(commands):
     for _ in range(2):
-        assert _npm.downloaded(PACKAGES)["@scope/name"].read_bytes() == CONTENT
+        assert npm.downloaded(PACKAGES)["@scope/name"].read_bytes() == CONTENT
     assert commands == ["pip", "npm-cli.js"]
 
 
 def test_a_damaged_archive_is_downloaded_again(commands):
-    _npm.downloaded(PACKAGES)["@scope/name"].write_bytes(CONTENT[:3])
-    assert _npm.downloaded(PACKAGES)["@scope/name"].read_bytes() == CONTENT
+    npm.downloaded(PACKAGES)["@scope/name"].write_bytes(CONTENT[:3])
+    assert npm.downloaded(PACKAGES)["@scope/name"].read_bytes() == CONTENT
 
 
 def test_a_download_with_the_wrong_checksum_is_refused(commands):
     with pytest.raises(SystemExit, match="checksum of @scope/name"):
-        _npm.downloaded({"@scope/name@1.0": "another"})
+        npm.downloaded({"@scope/name@1.0": "another"})
 
 
 def test_a_failed_download_gives_its_reason_and_keeps_the_other_packages(commands, monkeypatch, capsys):
     def refuse(*command):
         raise subprocess.CalledProcessError(1, command, stderr="connection refused")
 
-    _npm.downloaded(PACKAGES)
-    monkeypatch.setattr(_npm, "_run", refuse)
-    assert [*_npm.downloaded(PACKAGES | {"other@2.0": "unknown"})] == ["@scope/name"]
+    npm.downloaded(PACKAGES)
+    monkeypatch.setattr(npm, "_run", refuse)
+    assert [*npm.downloaded(PACKAGES | {"other@2.0": "unknown"})] == ["@scope/name"]
     assert "could not download other@2.0:\nconnection refused" in capsys.readouterr().err

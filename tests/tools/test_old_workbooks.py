@@ -8,7 +8,7 @@ from nbformat.sign import NotebookNotary
 from nbformat.v4 import new_code_cell, new_markdown_cell, new_notebook
 
 from tests.promise.records import PROMISES, read
-from tools._old_workbooks import migrate, with_plain_folds
+from tools._lab.old_workbooks import migrate, with_plain_folds
 from tools.lab import bring_up_to_date
 from tools.stored_figures import inlined
 

@@ -10,9 +10,9 @@ import pytest
 from distlib.claims import MIME_TYPE
 from tests.repository import ROOT
 from tools import chapter
-from tools._lab_sections import with_links_to_cells
-from tools._redirects import write_redirects
-from tools._stale_numbers import stale_numbers
+from tools._chapter.redirects import write_redirects
+from tools._chapter.stale_numbers import stale_numbers
+from tools._lab.sections import with_links_to_cells
 
 
 def notebook(**cells):

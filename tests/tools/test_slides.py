@@ -3,8 +3,8 @@
 import pytest
 from bs4 import BeautifulSoup
 
-from tools._slide_review import as_text, faults
-from tools._slide_selection import MARKDOWN, read_deck
+from tools._slides.review import as_text, faults
+from tools._slides.selection import MARKDOWN, read_deck
 from tools.site.__main__ import lectures
 from tools.slides import StalePageError, read_notebook, slides
 

@@ -13,7 +13,7 @@ from distlib.figures.figure import Figure, share_style
 from distlib.figures.svg import Drawing, text
 from distlib.figures.table import matrix
 from tests.repository import NOTEBOOKS, code_cells, read, short
-from tools._folded_outputs import fold_output
+from tools._lab.folded_outputs import fold_output
 from tools.outputs import difference
 from tools.stored_figures import inlined, rewritten, stored
 from tools.translation.segments import in_notebook

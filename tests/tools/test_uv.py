@@ -5,7 +5,7 @@ import subprocess
 
 import pytest
 
-from tools import _uv
+from tools._programs import uv
 
 
 def test_uv_uses_the_mirror_and_certificate_that_pip_would(tmp_path, monkeypatch):
@@ -21,7 +21,7 @@ def test_uv_uses_the_mirror_and_certificate_that_pip_would(tmp_path, monkeypatch
     monkeypatch.setenv("PIP_CERT", "my certificates.pem")
     monkeypatch.setenv("PIP_INDEX_URL", "")
     monkeypatch.setenv("UV_INDEX_URL", "http://127.0.0.1/elsewhere")
-    environment = _uv.environment_for(_uv.pip_settings())
+    environment = uv.environment_for(uv.pip_settings())
     assert environment["UV_DEFAULT_INDEX"] == "http://127.0.0.1/install?a=b"
     assert environment["SSL_CERT_FILE"] == "my certificates.pem"
     assert environment["UV_FIND_LINKS"] == "one,two"
@@ -35,6 +35,6 @@ def test_uv_uses_the_mirror_and_certificate_that_pip_would(tmp_path, monkeypatch
     [({"pypi-url": "http://127.0.0.1/"}, True), ({"find-links": "a,b"}, True), ({"timeout": "60"}, False)],
 )
 def test_an_installation_is_left_to_pip_if_uv_cannot_follow_a_setting(monkeypatch, settings, is_refused):
-    monkeypatch.setattr(_uv, "pip_settings", lambda: settings)
+    monkeypatch.setattr(uv, "pip_settings", lambda: settings)
     monkeypatch.setattr(subprocess, "call", lambda command, env: 0)
-    assert _uv.main(["pip", "install", "tiny"]) == is_refused
+    assert uv.main(["pip", "install", "tiny"]) == is_refused

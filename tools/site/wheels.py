@@ -17,7 +17,7 @@ from zipfile import ZIP_DEFLATED, ZipFile
 import httpx
 from packaging.utils import canonicalize_name
 
-from tools import _npm
+from tools._programs import npm
 from tools.site import ROOT, UnavailableError
 
 VERSION = "314.0.8"
@@ -26,7 +26,7 @@ DEFAULT_ADDRESS = f"https://cdn.jsdelivr.net/pyodide/v{VERSION}/full"
 PAUSES_SECONDS = (1, 4, 15)
 """How long to wait before each further attempt at a download."""
 TRY_LATER = (httpx.codes.REQUEST_TIMEOUT, httpx.codes.TOO_MANY_REQUESTS)
-CACHE = _npm.DOWNLOADS / "wheels"
+CACHE = npm.DOWNLOADS / "wheels"
 RUNTIME = ("pyodide.mjs", "pyodide.asm.mjs", "pyodide.asm.wasm", "python_stdlib.zip")
 FOR_KERNEL = ("micropip", "ipython", "jedi")
 FOR_CHAPTERS = ("numpy", "scipy", "matplotlib", "networkx", "cloudpickle", "tqdm", "typing-extensions", "docutils")
@@ -42,10 +42,10 @@ It contains CPython, under the Python Software Foundation License. Each wheel ha
 
 def pyodide_file(name: str) -> bytes:
     """Return a file from Pyodide's npm package, which has the runtime and the lock file but no wheels."""
-    archives = _npm.downloaded({f"pyodide@{VERSION}": CHECKSUM})
+    archives = npm.downloaded({f"pyodide@{VERSION}": CHECKSUM})
     if not archives:
         raise UnavailableError("Pyodide could not be downloaded from npm.")
-    return _npm.read(archives["pyodide"], name)
+    return npm.read(archives["pyodide"], name)
 
 
 def needed(lock: dict[str, Any]) -> dict[str, Any]:

@@ -9,8 +9,8 @@ from random import Random
 from distlib.consistency.broadcast.clocks import Event, lamport_times, vector_times
 from distlib.consistency.paxos.protocol import Proposer
 from distlib.node import Map
-from tools._exam_calculations import CALCULATIONS, Calculation
-from tools._exam_reasoning import REASONING, voters_for
+from tools._teach.calculations import CALCULATIONS, Calculation
+from tools._teach.reasoning import REASONING, voters_for
 
 # A plain import would make mypy check the chapter's code, which has no types.
 _chord = import_module("distlib.caching.distribution.chord")

@@ -1,4 +1,4 @@
-"""Run Jupyter Book with its usual arguments, but with less overhead: ``python -m tools._sphinx build .``."""
+"""Run Jupyter Book with its usual arguments, but with less overhead: ``python -m tools._programs.sphinx build .``."""
 
 from __future__ import annotations
 

@@ -19,7 +19,7 @@ from markdown_it import MarkdownIt
 from mdit_py_plugins.dollarmath import dollarmath_plugin
 
 from book.checks import folded_cells
-from tools._built_pages import SAMPLE_BET, parse
+from tools.site._built_pages import SAMPLE_BET, parse
 
 HEADINGS = ("h1", "h2", "h3", "h4")
 NEW_SLIDE, RANGE = "---", "..."

@@ -8,9 +8,9 @@ from collections.abc import Iterator
 from itertools import groupby
 from pathlib import Path
 
-from tools._slide_selection import HEADINGS, Deck, Piece
+from tools._slides.selection import HEADINGS, Deck, Piece
 
-GLOSSARY = Path(__file__).parents[1] / "book" / "glossary.md"
+GLOSSARY = Path(__file__).parents[2] / "book" / "glossary.md"
 MOST_WORDS = 80
 
 

@@ -1,4 +1,4 @@
-"""Run uv with the reader's settings for pip: ``python -m tools._uv pip install ARGUMENT...``.
+"""Run uv with the reader's settings for pip: ``python -m tools._programs.uv pip install ARGUMENT...``.
 
 uv reads neither pip's configuration files nor its variables, so on its own it would bypass a mirror and distrust a
 proxy's certificate. An installation gives up after one retry, and refuses a setting that it can't pass on, because its

@@ -10,7 +10,7 @@ from html import escape
 
 from bs4.element import NavigableString, Tag
 
-from tools._built_pages import parse, remove_sample_bets
+from tools.site._built_pages import parse, remove_sample_bets
 
 ONLY_ON_SCREEN = "a.headerlink, a.has-moved, .replay, .d-print-none, figure script, .cell:has(.begun)"
 OPENING_PUNCTUATION = ("（", "“")

@@ -19,7 +19,7 @@ from docutils.nodes import make_id
 from book._ext.old_anchors import TABLE, destination
 from tools.translation.segments import EVIDENCE
 
-ROOT = Path(__file__).resolve().parents[1]
+ROOT = Path(__file__).resolve().parents[2]
 REDIRECTS = json.loads((ROOT / TABLE).read_bytes())
 HEADING = re.compile(r'^#+ (.+)|^<a id="([\w-]+)">', re.MULTILINE)
 BLOCK = r"^(?P<fence>`{3,}|~{3,}).*?^(?P=fence)|^<details>.*?^</details>"

@@ -1,0 +1,1 @@
+"""The parts of `tools.lab`, which prepares the reader's copy of the notebooks."""

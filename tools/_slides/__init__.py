@@ -1,0 +1,1 @@
+"""The parts of `tools.slides`, which makes a chapter's deck."""

@@ -1,0 +1,1 @@
+"""The question sheets that `tools.teach` generates."""
