@@ -268,8 +268,8 @@ class _Canvas:
 
     def mark(self, centre: Point, tone: str) -> None:
         """Draw a small square, which may overlap others."""
-        self.taken.append(_around(centre, (7, 7)))
-        self.front.append(_outline(self.taken[-1], tone, 0))
+        self.taken.append(_around(centre, (12, 12)))  # with room for a label's halo
+        self.front.append(_outline(_around(centre, (7, 7)), tone, 0))
 
     def line(self, points: Sequence[Point], label: Any = "", *, has_head: bool = False) -> None:
         """Draw a line through some points. Its label interrupts it, or else stands beside it."""
