@@ -36,9 +36,10 @@ def test_a_chapter_in_a_workbook_is_updated_unless_it_was_edited(record, is_edit
 
 
 def test_the_ledger_reads_every_claim_in_a_notebook(record):
-    rows = rows_of(json.loads(record["files"][f"workbook/{CHAPTER}"]))
+    rows = [*rows_of(json.loads(record["files"][f"workbook/{CHAPTER}"]))]
     assert record["claims"]
-    assert [{field: getattr(row, field) for field in record["claims"][0]} for row in rows] == record["claims"]
+    for field in ("claim", "identifier", "values", "verdict"):
+        assert [getattr(row, field) for row in rows] == [claim[field] for claim in record["claims"]]
 
 
 @pytest.mark.parametrize(("name", "project"), [("store", store.PROJECT), ("job", job.PROJECT)])
@@ -51,6 +52,8 @@ def test_a_skeleton_runs_without_an_error_and_a_solution_keeps_its_points(record
 
 def leaves(data, path=()):
     """Return the values in nested JSON objects, by their paths."""
+    if isinstance(data, list) and any(isinstance(part, dict) for part in data):
+        data = {"length": len(data), **dict(enumerate(data))}
     if not isinstance(data, dict):
         return {path: data}
     return {place: leaf for key, part in data.items() for place, leaf in leaves(part, (*path, key)).items()}

@@ -107,7 +107,7 @@ def test_every_notebook_can_be_copied_with_its_solutions_folded_and_its_links_wo
     text = "\n".join(said(copy))
     assert "outputs_hidden" not in copy
     assert re.findall(r"\]\((?!http|#)[^)]*(?:\.md|#(?!cell-id=))[^)]*\)", text) == []
-    assert text.count("<details>") == chapter.read_text("utf-8").count("<details>")
+    assert text.count("<details>") == "".join(said(chapter.read_text("utf-8"))).count("<details>")
 
 
 def copied(path, *cells):
