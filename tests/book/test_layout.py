@@ -34,7 +34,7 @@ def test_a_long_line_of_code_is_not_clipped_but_wraps_with_a_hanging_indent(read
 def test_a_tap_on_wrapped_code_puts_the_caret_there(reader: Reader) -> None:
     reader.page.route("**/worker.js*", lambda route: route.abort())  # The test doesn't need Python.
     cell = reader.open("chapters/transactions/two_phase_commit.html").locator(".cell.tag_live").first
-    cell.locator(".live-code .n", has_text="Decision").click(force=True, position={"x": 1, "y": 6})
+    cell.locator(".live-code .n", has_text="Decision").last.click(force=True, position={"x": 1, "y": 6})
     assert cell.locator("textarea").evaluate("field => field.value.slice(field.selectionStart)").startswith("Decision")
     assert cell.locator("pre").first.evaluate("pre => pre.scrollWidth <= pre.clientWidth + 1")
 

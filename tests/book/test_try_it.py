@@ -56,7 +56,7 @@ def test_a_reader_breaks_and_repairs_a_protocol_in_the_page(
 @LIVE
 def test_faulty_code_does_not_break_the_page(reader: Reader) -> None:
     cell = reader.open("chapters/transactions/two_phase_commit.html").locator(".cell.tag_live").first
-    assert try_it(cell, ("transfer):", "transfer)")).startswith("Line 2: def on_ask(")
+    assert try_it(cell, ("transfer):", "transfer)")).startswith("Line 4: def on_ask(")
     assert "No module named 'nunpy'" in try_it(cell, ("transfer)\n", "transfer):\n"), ("class", "import nunpy\nclass"))
 
     cell.locator("textarea").fill("while True: pass")
