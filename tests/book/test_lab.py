@@ -130,7 +130,7 @@ def test_a_link_shows_its_section_on_the_first_click(browser, address, tmp_path)
     for title in sections:
         page.get_by_role("tab", name="links.ipynb").click()
         page.get_by_role("link", name=title, exact=True).click()
-        heading = page.get_by_role("heading", name=title).first
+        heading = page.get_by_role("heading", name=re.compile(f"^{title}")).first
         expect(heading).to_be_in_viewport()
         expect(page.locator("#jp-main-statusbar")).to_contain_text("Idle")
         expect(heading).to_be_in_viewport()  # The cells that have appeared since mustn't have pushed it away.
