@@ -50,7 +50,7 @@ def test_the_health_check_finds_a_dead_link():
     assert experiment(CHAPTER, GREY_FAILURE, loss_probability=1)["unhealthy"] == ["c1", "c2"]
 
 
-@pytest.mark.parametrize(("skipped", "right"), [("self.out", 3), ("()", 2)])
+@pytest.mark.parametrize(("skipped", "right"), [("self.out", 4), ("()", 2)])
 def test_a_panic_overrides_withdrawals_but_not_the_operator(skipped, right):
     panic = f"[name for name in self.servers if name not in {skipped}]"
     answer = f"names = super().candidates(); return names if 2 * len(names) >= len(self.servers) else {panic}"
