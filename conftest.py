@@ -83,6 +83,7 @@ def pytest_runtest_setup(item: pytest.Item) -> Generator[None, None, None]:
             patch.setenv("TQDM_DISABLE", "1")
             # The labs, which use `--nbval-lax`, start their kernels in the usual way.
             if FORK_SERVER and not item.config.option.nbval_lax:
+                FORK_SERVER.start()
                 patch.setattr(local_provisioner, "launch_kernel", FORK_SERVER.launch_kernel)
         return (yield)
 

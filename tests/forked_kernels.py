@@ -42,12 +42,16 @@ class ForkServer:
     def __init__(self):
         self.process = None
 
-    def launch_kernel(self, command, *, cwd, env, **_):
-        """Start a kernel, in place of `jupyter_client.launch_kernel`."""
+    def start(self):
+        """Wait for the imports. Do so before Jupyter picks a kernel's ports, or another process may take them."""
         if self.process is None:
             pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "encoding": "utf-8"}
             # With its own session, the server survives Ctrl-C until pytest has stopped the kernel.
             self.process = subprocess.Popen([sys.executable, "-P", __file__], start_new_session=True, **pipes)
+            self.process.stdout.readline()
+
+    def launch_kernel(self, command, *, cwd, env, **_):
+        """Start a kernel, in place of `jupyter_client.launch_kernel`."""
         arguments = command[command.index("ipykernel_launcher") :]
         print(json.dumps([arguments, cwd, env]), file=self.process.stdin, flush=True)
         answer = self.process.stdout.readline()
@@ -69,6 +73,7 @@ def serve():
             import_module(library)
     gc.freeze()  # Otherwise each kernel's garbage collector would scan the libraries, and so copy their memory.
     signal.signal(signal.SIGCHLD, reap)
+    print("ready", flush=True)
     for line in sys.stdin:
         request = json.loads(line)
         if os.fork() == 0:
