@@ -59,7 +59,7 @@ class OrSet:
         return sorted({element for element, _ in self.added - self.removed})
 
     def __str__(self) -> str:
-        return "{" + ", ".join(self.elements()) + "}"
+        return "{" + ", ".join(map(str, self.elements())) + "}"
 
 
 def broken_laws(states: Collection[Crdt]) -> list[str]:
