@@ -6,6 +6,7 @@ from distlib.caching.coherence import mistakes as coherence
 from distlib.caching.coherence import protocol as cc
 from distlib.node import Send
 from tests.controls.mistakes import Patch, Swap, Without
+from tests.controls.restarts import IgnoresNewRequest
 
 
 @dataclass(frozen=True)
@@ -39,6 +40,7 @@ CONTROLS = {
         Swap("Cache", coherence.PlainCache, breaks="staleness is temporary"),
     ],
     "random-runs": [
+        IgnoresNewRequest("Database", breaks="serves again"),
         Swap("Cache", coherence.NewbornCache, breaks="revoked"),
         Swap("Database", coherence.HastyDatabase, breaks="saved_first"),
         Without("Database.on_timer: set timer", breaks="caught up"),

@@ -4,6 +4,7 @@ from distlib.consistency.consensus import Server
 from distlib.consistency.leader_election import Disk, Lock, Worker
 from distlib.consistency.leader_election import mistakes as leader_election
 from tests.controls.mistakes import Edit, Patch, Swap, Without
+from tests.controls.restarts import IgnoresNewRequest
 
 COUNT_FROM_GRANT = """\
         if isinstance(request, le.Read):
@@ -47,6 +48,7 @@ CONTROLS = {
         ),
     ],
     "three-workers": [
+        IgnoresNewRequest("Lock", breaks="serves again"),
         Swap("Worker", leader_election.EagerWorker, breaks="nothing lost"),
         Swap("Worker", ForgetfulWorker, breaks="nothing lost"),
         Patch(Worker.waits_for, " and token == self.token", "", breaks="the fence holds"),

@@ -2,6 +2,7 @@
 
 from distlib.consistency.paxos import Acceptor, FlexibleProposer, Leader, LogAcceptor, Proposer, recover_log
 from tests.controls.mistakes import Patch, Swap, Without
+from tests.controls.restarts import IgnoresNewRequest
 
 
 class OneBallotProposer(Proposer):
@@ -70,6 +71,7 @@ CONTROLS = {
         Patch(Leader._is_majority, "count >", "count >=", breaks="one command per slot"),
     ],
     "multi-paxos": [
+        IgnoresNewRequest("LogAcceptor", breaks="serves again"),
         Patch(recover_log, "max(proposal, highest.get(slot, proposal))", "proposal", breaks="slots are safe"),
         Patch(
             recover_log,

@@ -3,6 +3,7 @@
 from distlib.consistency.timestamps import Server, TimeClient
 from distlib.consistency.timestamps import mistakes as timestamps
 from tests.controls.mistakes import Patch, Swap
+from tests.controls.restarts import IgnoresNewRequest
 
 CONTROLS = {
     "happens-before": [
@@ -10,6 +11,7 @@ CONTROLS = {
         Swap("Server", timestamps.EqualServer, breaks="in order"),
     ],
     "four-clients": [
+        IgnoresNewRequest("Server", breaks="serves again"),
         Patch(Server.on_clock, "Save(node), acknowledgement", "acknowledgement, Save(node)", breaks="saved first"),
         Patch(Server.next_timestamp, "max(self.stamp, seen)", "seen", breaks="moves forward"),
         Patch(Server.on_write, "(client, number) in self.given", "False", breaks="one timestamp each"),

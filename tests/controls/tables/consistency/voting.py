@@ -3,6 +3,7 @@
 from distlib.consistency.voting import Client
 from distlib.consistency.voting import mistakes as voting
 from tests.controls.mistakes import Edit, Patch, Swap
+from tests.controls.restarts import IgnoresNewRequest
 
 CONTROLS = {
     "two-reads": [
@@ -20,6 +21,7 @@ CONTROLS = {
         Swap("Client", voting.PatientClient, breaks="all done"),
     ],
     "five-replicas": [
+        IgnoresNewRequest("Replica", "value=9", breaks="serves again"),
         Swap("Client", voting.NoWriteBackClient, breaks="on a majority"),
         Swap("Replica", voting.HastyReplica, breaks="on a majority"),
         Patch(Client.begin, "self.written + 1", "1", breaks="linearizable"),

@@ -6,6 +6,7 @@ from distlib.fault_tolerance.byzantine import Relay, Replica, pbft
 from distlib.fault_tolerance.byzantine import mistakes as byzantine
 from distlib.fault_tolerance.byzantine.runs import postpone_lies
 from tests.controls.mistakes import Edit, Patch, Swap
+from tests.controls.restarts import IgnoresNewRequest
 
 
 class UnanimousRelay(byzantine.Relay):
@@ -110,6 +111,7 @@ CONTROLS = {
         Edit('view > self.view or self.status != "voting"', "view > self.view", breaks="silent between views"),
     ],
     "view-progress": [
+        IgnoresNewRequest("TwinsReplica", breaks="serves again"),
         Edit('(self.timer("new-view"),)', "()", breaks="answered"),
         Edit("len(reports) >= f + 1", "len(reports) > 3 * f", breaks="answered"),
         Edit("() if self.ticket else self.group", "()", breaks="answered"),

@@ -5,7 +5,7 @@ from distlib.fault_tolerance.failover import mistakes as failover
 from distlib.fault_tolerance.failover.protocol import Monitor
 from distlib.fault_tolerance.failover.state_transfer import _Monitor, _NewStandby
 from tests.controls.mistakes import Patch, Swap, Without
-from tests.controls.restarts import ignores_after_restart
+from tests.controls.restarts import IgnoresNewRequest, ignores_after_restart
 
 CONTROLS = {
     "pair": [
@@ -21,6 +21,7 @@ CONTROLS = {
         Without("Customer.on_timer: send write", breaks="served"),
     ],
     "two-clients": [
+        IgnoresNewRequest("Database", breaks="serves again"),
         ignores_after_restart(Database, "Write", breaks="served"),
         Patch(Database.on_write, "self.role == STANDBY", "False", breaks="only copies"),
         Patch(Database.on_write, "record in self.log", "False", breaks="on the standby, once"),

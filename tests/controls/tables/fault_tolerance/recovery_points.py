@@ -16,6 +16,7 @@ CONTROLS = {
         ),
     ],
     "five-clients": [
+        Patch(PessimisticLogger.on_book, "in self.log", "in self.log or len(self.log) == 5", breaks="serves again"),
         ignores_after_restart(PessimisticLogger, "Book", breaks="all billed"),
         Swap("PessimisticLogger", OptimisticLogger, breaks="no orphan"),
         Patch(PessimisticLogger._write, "Save(log)", "Save(log, forced=False)", breaks="no orphan"),

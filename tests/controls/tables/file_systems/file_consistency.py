@@ -7,7 +7,7 @@ from distlib.file_systems.file_consistency import mistakes as file_consistency
 from distlib.file_systems.file_consistency.leases import LendingServer
 from distlib.file_systems.file_consistency.merging import Laptop
 from tests.controls.mistakes import Edit, Patch, Swap
-from tests.controls.restarts import ignores_after_restart
+from tests.controls.restarts import IgnoresNewRequest, ignores_after_restart
 
 
 class PartialLaptop(Laptop):
@@ -50,6 +50,7 @@ CONTROLS = {
         Swap("Laptop", PartialLaptop, breaks="same text"),
     ],
     "five-editors": [
+        IgnoresNewRequest("Server", breaks="serves again"),
         ignores_after_restart(fc.Server, "Write", breaks="all acked"),
         Patch(fc.Editor.on_contents, " or self.line in lines", "", breaks="one new line"),
         Patch(fc.Server.on_write, "version + 1", "1 - version", breaks="one new line"),

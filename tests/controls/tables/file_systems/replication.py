@@ -3,7 +3,7 @@
 from distlib.file_systems.replication.fixed import Backup, Primary
 from distlib.file_systems.replication.protocol import Broker, Controller
 from tests.controls.mistakes import Edit, Patch
-from tests.controls.restarts import ignores_after_restart
+from tests.controls.restarts import IgnoresNewRequest, ignores_after_restart
 
 CONTROLS = {
     "fixed-backups": [
@@ -47,6 +47,7 @@ CONTROLS = {
         Patch(Broker.on_timer, "self.report_restart()", "()", breaks="all in sync"),
     ],
     "below-minimum": [
+        IgnoresNewRequest("Broker", "'e'", breaks="serves again"),
         # The primary ignores a repeated acknowledgement, so it never resends a lost `CaughtUp`.
         Patch(Broker.on_copied, "< self.acked.get(broker, 0)", "<= self.acked.get(broker, -1)", breaks="all in sync"),
     ],

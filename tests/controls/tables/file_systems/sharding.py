@@ -3,7 +3,7 @@
 from distlib.file_systems.sharding import Client, Directory
 from distlib.file_systems.sharding import mistakes as sharding
 from tests.controls.mistakes import Patch, Swap
-from tests.controls.restarts import ignores_after_restart
+from tests.controls.restarts import IgnoresNewRequest, ignores_after_restart
 
 CONTROLS = {
     "migration": [
@@ -17,6 +17,7 @@ CONTROLS = {
         Swap("Server", sharding.MuteServer, breaks="migration complete"),
     ],
     "five-servers": [
+        IgnoresNewRequest("Directory", breaks="serves again"),
         ignores_after_restart(sharding.Server, "Write", breaks="migration complete"),
         Swap("Server", sharding.PlainServer, breaks="one server answers"),
         Patch(sharding.Server.on_read, "!= SERVES", "== NONE", breaks="one server answers"),

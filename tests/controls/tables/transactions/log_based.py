@@ -5,6 +5,7 @@ from distlib.transactions.log_based import ARIES_RULES, SAGA_RULES
 from distlib.transactions.log_based import mistakes as log_based
 from distlib.transactions.log_based.saga import Orchestrator
 from tests.controls.mistakes import Edit, Patch, Swap, Without
+from tests.controls.restarts import IgnoresNewRequest
 
 CONTROLS = {
     "aries": [
@@ -57,6 +58,7 @@ CONTROLS = {
         Patch(lb.Aries._write_page, "self.dirty - {page}", "self.dirty", breaks="all on disk"),
     ],
     "five-customers": [
+        IgnoresNewRequest("Warehouse", breaks="serves again"),
         Patch(lb.Shop.on_delivered, "self.outbox - {order}", "frozenset()", breaks="no order is forgotten"),
         Patch(lb.Warehouse.on_deliver, "in self.parcels", "in self.parcels[-2:]", breaks="one parcel each"),
         Patch(lb.Warehouse.on_deliver, "self, (done,)", "self, ()", breaks="shipped"),

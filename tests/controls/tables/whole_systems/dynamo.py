@@ -1,6 +1,7 @@
 """The controls of `chapters/whole_systems/dynamo.ipynb`."""
 
 from tests.controls.mistakes import Edit, Swap, Without
+from tests.controls.restarts import IgnoresNewRequest
 
 CONTROLS = {
     "strict-quorum": [
@@ -10,6 +11,7 @@ CONTROLS = {
         Edit("node, effects = self.store(versions)", "node, effects = self.store(())", breaks="sees the book"),
     ],
     "five-nodes": [
+        IgnoresNewRequest("Coordinator", breaks="serves again"),
         Without("Coordinator.on_timer: send handoff", breaks="done and converged"),
         Edit(
             "new != old and all(new.vector.get(name, 0) >= count",
