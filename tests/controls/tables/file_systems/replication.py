@@ -30,7 +30,7 @@ CONTROLS = {
         Patch(Controller.on_back, "self.without(broker) or restarted", "self.view.in_sync", breaks="nothing lost"),
     ],
     "five-fixed": [
-        ignores_after_restart(Primary, "Write", breaks="written"),
+        ignores_after_restart(Primary, "Write", breaks="serves again"),
         Patch(Primary.safe, "min(self.acked.values())", "sorted(self.acked.values())[-2]", breaks="on every disk"),
         Patch(Primary.on_start, "saved or ()", "()", breaks="logs only grow"),
         Patch(Primary.on_copied, "node.safe()", "node.safe()[:1]", breaks="written"),

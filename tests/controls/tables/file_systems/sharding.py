@@ -18,7 +18,7 @@ CONTROLS = {
     ],
     "five-servers": [
         IgnoresNewRequest("Directory", breaks="serves again"),
-        ignores_after_restart(sharding.Server, "Write", breaks="migration complete"),
+        ignores_after_restart(sharding.Server, "Write", breaks="serves again"),
         Swap("Server", sharding.PlainServer, breaks="one server answers"),
         Patch(sharding.Server.on_read, "!= SERVES", "== NONE", breaks="one server answers"),
         Patch(sharding.Server.on_write, "in self.copy.text", "in self.copy.text[-1:]", breaks="only appends"),
