@@ -48,6 +48,8 @@ CONTROLS = {
         Edit("max(self.elected_in, self.epoch + 1)", "self.synced + 1", breaks="caught up"),
     ],
     "clients": [
+        # A leader that has missed the next epoch would then go on proposing writes forever.
+        Edit(" and not has_stalled", "", breaks="all served", is_rare=True),
         Edit("2 * len(replies) > 1 +", "2 * len(replies) >= 1 +", breaks="nothing lost"),
         Edit(', leader=None, phase="joining")', ', phase="following")', breaks="reads advance"),
         Edit('"joining": NewLeader', '"joining": Request | NewLeader', breaks="reads advance"),
