@@ -42,7 +42,7 @@ from tools._lab.folded_answers import fold_answers
 from tools._lab.folded_outputs import fold_output
 from tools._lab.old_workbooks import migrate, with_plain_folds
 from tools._lab.originals import keep_original
-from tools._lab.sections import sections_of, split_at_headings, with_links_to_cells
+from tools._lab.sections import sections_of, split_after_headings, split_at_headings, with_links_to_cells
 from tools.bets import ANSWER, HINT, SEQUEL, waiting
 from tools.chapter import KERNEL, LANGUAGE
 from tools.outputs import WIDGET_VIEW
@@ -155,6 +155,7 @@ def as_in_lab(chapter: Path, elsewhere: str = ELSEWHERE) -> str:
         if cell.cell_type == "code" and TAG in cell.metadata.get("tags", ()):
             _hide_answer(cell)
     fold_answers(notebook.cells, told(SHOW))
+    notebook.cells = [*split_after_headings(notebook.cells)]
     kernel = KERNEL | {"display_name": "Python 3 (ipykernel)"}
     language = LANGUAGE | {"version": platform.python_version()}
     notebook.metadata = nbformat.from_dict({"kernelspec": kernel, "language_info": language})

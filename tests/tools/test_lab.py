@@ -164,6 +164,21 @@ def test_a_link_to_a_section_leads_to_the_cell_that_it_begins(tmp_path):
     assert link.source == f"[why](a.ipynb#cell-id={cells[1].id})"
 
 
+@pytest.mark.parametrize(("piece", "times"), [("\n- A rule.", 30), (" A sentence.", 150), ("很长的一段话。", 100)])
+def test_a_link_to_a_long_section_leads_to_a_cell_with_only_its_heading(piece, times, tmp_path):
+    text = "Read this." + piece * times
+    cells = copied(tmp_path / "a.ipynb", nbformat.v4.new_markdown_cell(f"## Rules\n\n{text}", id="a"))
+    assert [(cell.id, cell.source) for cell in cells] == [("a", "## Rules"), ("a-rest", text)]
+    (link,) = copied(tmp_path / "b.ipynb", nbformat.v4.new_markdown_cell("[rules](a.ipynb#rules)"))
+    assert link.source == "[rules](a.ipynb#cell-id=a)"
+
+
+def test_a_collapsed_heading_keeps_its_long_introduction_in_view(tmp_path):
+    text = "## What was checked\n\n" + "Two crashes. " * 200
+    heading, _ = copied(tmp_path / "a.ipynb", nbformat.v4.new_markdown_cell(text), nbformat.v4.new_code_cell("1"))
+    assert (heading.source, heading.metadata[COLLAPSED]) == (text, True)
+
+
 def test_a_section_keeps_the_id_that_earlier_copies_link_to_although_a_subsection_precedes_it(tmp_path):
     cells = copied(tmp_path / "a.ipynb", nbformat.v4.new_markdown_cell("Words.\n\n### Small\n\n## Large", id="a"))
     assert [cell.id for cell in cells] == ["a", "a-part-2", "a-part-1"]

@@ -1,7 +1,8 @@
 """Start a new cell at each section of a notebook, and point its links at cells.
 
 JupyterLab folds whole cells, so a section can be hidden only if it doesn't share a cell with the next one. It doesn't
-know the book's anchors either, but it can follow a link to a cell's ID, which is the same in both editions.
+know the book's anchors either, but it can follow a link to a cell's ID, which is the same in both editions. It centres
+that cell in the window, so a long text must not share a cell with its heading.
 """
 
 from __future__ import annotations
@@ -17,6 +18,7 @@ import nbformat
 from docutils.nodes import make_id
 
 from book._ext.old_anchors import TABLE, destination
+from book.checks import COLLAPSED
 from tools.translation.segments import EVIDENCE
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -25,6 +27,8 @@ HEADING = re.compile(r'^#+ (.+)|^<a id="([\w-]+)">', re.MULTILINE)
 BLOCK = r"^(?P<fence>`{3,}|~{3,}).*?^(?P=fence)|^<details>.*?^</details>"
 BLOCK_OR_SECTION = re.compile(f"{BLOCK}|^(?P<section>###? )", re.MULTILINE | re.DOTALL)
 LINK_TO_ANCHOR = re.compile(r"\]\(([\w./-]+\.ipynb)#([\w-]+)\)")
+LINES_IN_A_WINDOW, BYTES_IN_A_LINE = 12, 120
+"""How much text fits a laptop's window. We count bytes, because a Chinese character is wider than a letter."""
 
 
 def split_at_headings(cells: Iterable[Any]) -> Iterator[Any]:
@@ -40,6 +44,20 @@ def split_at_headings(cells: Iterable[Any]) -> Iterator[Any]:
         for start, end in zip(starts, [*starts[1:], len(text)], strict=True):
             identifier = f"{cell.id}-part-{numbered.index(start)}" if start else cell.id
             yield nbformat.from_dict({**cell, "id": identifier, "source": text[start:end].rstrip("\n")})
+
+
+def split_after_headings(cells: Iterable[Any]) -> Iterator[Any]:
+    """Yield a notebook's cells, with the heading of each long text in a cell of its own, which keeps the ID."""
+    for cell in cells:
+        heading, _, text = cell.source.partition("\n")
+        lines = sum(len(line.encode()) // BYTES_IN_A_LINE + 1 for line in text.splitlines())
+        is_section = cell.cell_type == "markdown" and heading.startswith(("## ", "### "))
+        # A collapsed heading would hide its introduction, if that were a separate cell.
+        if is_section and lines > LINES_IN_A_WINDOW and not cell.metadata.get(COLLAPSED):
+            yield nbformat.from_dict({**cell, "source": heading})
+            yield nbformat.from_dict({**cell, "id": f"{cell.id}-rest", "source": text.lstrip("\n")})
+        else:
+            yield cell
 
 
 def sections_of(chapter: Path) -> list[Any]:
