@@ -129,8 +129,8 @@ def in_code(source: str, say: Say, shown: str, defined: Mapping[str, bool] | Non
     for string in _strings_in(source):
         if string.key is not None and string.key not in defined:
             continue  # The dictionary is the library's, so its keys are in English.
-        # A lookup is translated whenever its key is.
-        is_read = (string.is_prose or string.is_caveat) if string.key is None else defined[string.key]
+        # A dictionary's key is translated wherever it occurs, because any of those places may look it up.
+        is_read = string.is_caveat or (isinstance(string.node, ast.Constant) and defined[str(string.node.value)])
         segment = source[string.begin : string.end]
         text = "".join(part[2] for part in LITERAL.finditer(segment))
         is_plain = re.fullmatch(f"(?:{LITERAL.pattern})+", segment)

@@ -119,3 +119,8 @@ def test_a_lookup_is_translated_only_together_with_the_key_that_it_finds():
     said = {"one leader": "只有一个主", "save first": "先落盘"}
     source = 'claims = {"one leader": f}\nfound["one leader"], RULES["save first"]'
     assert in_code(source, said.get, "save first") == source.replace("one leader", "只有一个主")
+
+
+def test_a_key_is_also_translated_where_it_reaches_its_dictionary_through_a_variable():
+    source = 'claims = {"one leader": f}\n[claims[name] for name in ["one leader"]], claims.get("one leader")'
+    assert in_code(source, {"one leader": "只有一个主"}.get, "") == source.replace("one leader", "只有一个主")
