@@ -52,6 +52,16 @@ for number in wanted:
 print(json.dumps(errors))
 """
 REMEDY = "Released code must keep working with today's package, so restore what it uses."
+NEVER_RAN = {
+    ("0.6.0", "consistency/leader_election", "zh"): {4},
+    ("0.6.0", "core_concepts", "zh"): {1},
+    ("0.6.0", "fault_tolerance/failover", "zh"): {3, 4},
+    ("0.6.0", "file_systems/file_consistency", "zh"): {4},
+    ("0.6.0", "file_systems/gossip", "zh"): {4, 5},
+    ("0.6.0", "transactions/isolation", "zh"): {7},
+    **{(release, "consistency/broadcast", "zh"): {4} for release in ("0.7.0", "0.8.0", "0.9.0", "0.10.0", "0.11.0")},
+}
+"""The sandbox cells that raised a KeyError in their own release, which translated a name in only one of two places."""
 
 todays_listings, todays_sandbox = cache(lambda: listings(ROOT)), cache(all_cells)
 
@@ -150,6 +160,8 @@ def test_an_edited_cell_runs_in_the_sandbox(packed, release, page, language):  #
     asked = [(source + NOTE, page, context(cell)) for source, cell in zip(sources, cells, strict=True)]
     answers = ask_page(packed, "cells.answer", *asked)
     errors = {number: answer[:500] for number, answer in enumerate(answers) if "ds-answer-error" in answer}
+    for number in NEVER_RAN.get((release, page, language), ()):
+        assert "KeyError" in errors.pop(number)
     assert errors == {}, REMEDY
 
 
