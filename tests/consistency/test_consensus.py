@@ -6,7 +6,7 @@ from dataclasses import replace
 import numpy as np
 import pytest
 
-from distlib import explore
+from distlib import explain, explore
 from distlib.analysis.mutants import useless
 from distlib.client import Answer, Client, Request
 from distlib.consistency import consensus
@@ -62,11 +62,18 @@ def test_a_single_server_elects_itself_and_serves_clients_even_after_a_crash(ser
     assert sorted(consensus.numbers(alone)) == [*range(1, 31), 30]
 
 
-def test_a_running_client_does_not_raise_the_majority_that_a_leader_needs():
+@pytest.mark.parametrize("crashes", [0, 4])
+def test_a_client_does_not_raise_the_majority_that_a_leader_needs_whichever_nodes_are_down(crashes):
     majority = {"majority": consensus.leader_has_majority}
     leaderless = {"no leader": lambda world: not consensus.somebody_leads(world)}
-    found = explore(consensus.cluster(), timers={"s1": 1, "s2": 0, "s3": 0, "a": 0}, always=majority | leaderless)
+    timers = {"s1": 1, "s2": 0, "s3": 0, "a": 0}
+    found = explore(consensus.cluster(), timers=timers, crashes=crashes, always=majority | leaderless)
     assert [*found.violations] == ["no leader"]
+
+
+def test_the_election_invariants_are_inductive_even_if_every_server_crashes():
+    safety = {"one leader": consensus.one_leader_per_term}
+    assert explain(consensus.servers(2), timers=1, crashes=2, always=safety, because=consensus.ELECTION_INVARIANTS)
 
 
 def test_the_election_invariants_count_a_single_servers_vote_for_itself():
