@@ -47,12 +47,13 @@ for number in wanted:
     with capture_output() as shown:
         cell.run(sources[: number + 1], [], True)
     *outputs, report = (output.data for output in shown.outputs)
-    if report[cell.REPORT].keys() & {"failed", "needsRestart"} or report[cell.REPORT]["unfinished"]:
+    report[cell.REPORT].pop("marks", None)
+    if report[cell.REPORT] != {"unfinished": []}:
         errors[number] = [report[cell.REPORT], outputs[-1].get("text/html", "")[:500]]
 print(json.dumps(errors))
 """
 REMEDY = "Released code must keep working with today's package, so restore what it uses."
-NEVER_RAN = {
+NEVER_RAN_IN_SANDBOX = {
     ("0.6.0", "consistency/leader_election", "zh"): {4},
     ("0.6.0", "core_concepts", "zh"): {1},
     ("0.6.0", "fault_tolerance/failover", "zh"): {3, 4},
@@ -61,7 +62,12 @@ NEVER_RAN = {
     ("0.6.0", "transactions/isolation", "zh"): {7},
     **{(release, "consistency/broadcast", "zh"): {4} for release in ("0.7.0", "0.8.0", "0.9.0", "0.10.0", "0.11.0")},
 }
-"""The sandbox cells that raised a KeyError in their own release, which translated a name in only one of two places."""
+"""The cells that raised a KeyError in their own release, which translated a name in only one of two places."""
+NEVER_RAN_IN_KERNEL = {
+    ("0.9.0", "file_systems/sharding", "zh"): (23, "ValueError"),
+    ("0.11.0", "consistency/broadcast", "zh"): (20, "KeyError"),
+}
+"""The chapters' cells that failed in their own release for the same reason, and the error of each."""
 
 todays_listings, todays_sandbox = cache(lambda: listings(ROOT)), cache(all_cells)
 
@@ -160,7 +166,7 @@ def test_an_edited_cell_runs_in_the_sandbox(packed, release, page, language):  #
     asked = [(source + NOTE, page, context(cell)) for source, cell in zip(sources, cells, strict=True)]
     answers = ask_page(packed, "cells.answer", *asked)
     errors = {number: answer[:500] for number, answer in enumerate(answers) if "ds-answer-error" in answer}
-    for number in NEVER_RAN.get((release, page, language), ()):
+    for number in NEVER_RAN_IN_SANDBOX.get((release, page, language), ()):
         assert "KeyError" in errors.pop(number)
     assert errors == {}, REMEDY
 
@@ -179,7 +185,13 @@ def test_an_edited_cell_runs_in_the_kernel(release, page, language):
     environment = os.environ | {"MPLBACKEND": "agg"}
     command = [sys.executable, "-c", RUN_IN_KERNEL]
     printed = subprocess.check_output(command, input=job, encoding="utf-8", cwd=ROOT, env=environment)
-    assert json.loads(printed.splitlines()[-1]) == {}, REMEDY
+    errors = json.loads(printed.splitlines()[-1])
+    if (release, page, language) in NEVER_RAN_IN_KERNEL:
+        number, error = NEVER_RAN_IN_KERNEL[release, page, language]
+        assert error in errors.pop(str(number))[1]
+        # The cells below it still run, and report only that this one didn't finish.
+        errors = {key: told for key, told in errors.items() if told[0] != {"unfinished": [[number, error]]}}
+    assert errors == {}, REMEDY
 
 
 @pytest.mark.parametrize(
