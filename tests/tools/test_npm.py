@@ -43,6 +43,14 @@ def test_a_damaged_archive_is_downloaded_again(commands):
     assert npm.downloaded(PACKAGES)["@scope/name"].read_bytes() == CONTENT
 
 
+def test_a_download_never_writes_into_a_file_that_another_process_may_be_reading(commands, tmp_path):
+    archive, being_read = npm.downloaded(PACKAGES)["@scope/name"], tmp_path / "being read"
+    archive.write_bytes(b"the earlier file")
+    being_read.hardlink_to(archive)
+    npm.downloaded(PACKAGES)
+    assert (archive.read_bytes(), being_read.read_bytes()) == (CONTENT, b"the earlier file")
+
+
 def test_a_download_with_the_wrong_checksum_is_refused(commands):
     with pytest.raises(SystemExit, match="checksum of @scope/name"):
         npm.downloaded({"@scope/name@1.0": "another"})

@@ -78,7 +78,8 @@ def _download(packages: Mapping[str, str]) -> None:
             archive = Path(place, _archive(package).name)
             if not _has(archive, checksum):
                 raise SystemExit(f"the checksum of {package} doesn't match the published one")
-            shutil.copyfile(archive, _archive(package))
+            with tempfile.TemporaryDirectory(dir=DOWNLOADS) as beside:  # Another process mustn't see half a file.
+                Path(shutil.copy(archive, beside)).replace(_archive(package))
 
 
 def npm_command(place: str) -> list[str]:
