@@ -27,7 +27,7 @@ FAMILIES = {
     "tests/experiments/test_sweep.py::test_an_experiment_agrees": 120,
     "tests/experiments/test_bets.py": 40,
     "tests/promise/test_released_notebooks.py::test_a_released_notebook_runs": 6,
-    "tests/tools/translation/test_running.py": 16,
+    "tests/tools/translation/test_running.py::test_no_cell": 16,
 }
 """The expensive tests. CI runs one in so many of each test's cases, and a release runs the others."""
 
