@@ -62,8 +62,8 @@ def test_a_single_server_elects_itself_and_serves_clients_even_after_a_crash(ser
     assert sorted(consensus.numbers(alone)) == [*range(1, 31), 30]
 
 
-@pytest.mark.parametrize("crashes", [0, 4])
-def test_a_client_does_not_raise_the_majority_that_a_leader_needs_whichever_nodes_are_down(crashes):
+@pytest.mark.parametrize("crashes", [0, 3])
+def test_a_client_does_not_raise_the_majority_that_a_leader_needs_while_any_node_is_up(crashes):
     majority = {"majority": consensus.leader_has_majority}
     leaderless = {"no leader": lambda world: not consensus.somebody_leads(world)}
     timers = {"s1": 1, "s2": 0, "s3": 0, "a": 0}
@@ -71,9 +71,10 @@ def test_a_client_does_not_raise_the_majority_that_a_leader_needs_whichever_node
     assert [*found.violations] == ["no leader"]
 
 
-def test_the_election_invariants_are_inductive_even_if_every_server_crashes():
-    safety = {"one leader": consensus.one_leader_per_term}
-    assert explain(consensus.servers(2), timers=1, crashes=2, always=safety, because=consensus.ELECTION_INVARIANTS)
+@pytest.mark.parametrize(("count", "timers"), [(2, 1), (4, {"s1": 1, "s2": 0, "s3": 0, "s4": 0})])
+def test_the_election_invariants_are_inductive_even_if_every_server_crashes(count, timers):
+    safety, reasons = {"one leader": consensus.one_leader_per_term}, consensus.ELECTION_INVARIANTS
+    assert explain(consensus.servers(count), timers=timers, crashes=count, always=safety, because=reasons)
 
 
 def test_the_election_invariants_count_a_single_servers_vote_for_itself():

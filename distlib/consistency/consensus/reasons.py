@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from distlib.client import Client
 from distlib.consistency.consensus.protocol import LEADER, Disk, RequestVote, Server, Vote, leaders
 from distlib.node import World
 
@@ -24,8 +25,8 @@ def leader_has_majority(world: World) -> bool:
     """Every leader has received a majority of the votes in its term."""
     leading = leaders(world) | {(server.term, server.name) for server in world.of(Server) if server.role == LEADER}
     members = {name for server in world.of(Server) for name in (server.name, *server.peers)}
-    members |= {name for *ends, _ in world.in_flight_of(RequestVote) for name in ends}  # in case all of them are down
-    servers = len(members or world.nodes)  # `explain` also tries states that no run reaches
+    # If no server is up, a crashed client can't be told from a crashed server, so it counts as one.
+    servers = len(members) or sum(not isinstance(node, Client) for node in world.nodes.values())
     return all(2 * sum((term, to) == one for _, term, to in votes(world)) > servers for one in leading)
 
 
