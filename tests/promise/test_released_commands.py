@@ -32,11 +32,19 @@ COMMAND_LINES = [
     "tools.record_api --folder records",
     "tools.slides transactions/two_phase_commit",
     "tools.teach --folder course --seed 2027",
+    "tools.chapter consistency/voting --redirect recap=summary",
+    "tools.slides transactions/two_phase_commit --text",
+    "tools.paper --chinese",
+    "tools.site html --wheels folder --lock lock.json",
+    "tools.translation.build html --stage pages --nice",
+    "book.serve html --port 8700",
 ]
 
 TASKS = "help book read quick test test-all lab labs chapter check wheels bench browser-test install clean bytecode"
-STEPS = "pages live chinese install-labs"
+TASKS += " site maintainer-test release-test check-chapter check-prose levels"
+STEPS = "pages live chinese install-labs downloads"
 VARIABLES = "ENVIRONMENT BIN PIP PYTHONS PYTEST QUICK HTML INSTALLED LABS_INSTALLED BUILT LIVE CHINESE"
+VARIABLES += " PROCESSES PORT WHEELS LOCK"
 
 
 class Accepted(BaseException):
@@ -64,9 +72,24 @@ def test_the_translation_tool_has_its_released_commands():
 
 def test_the_released_tasks_exist_in_the_runner_and_in_the_makefile():
     assert {*TASKS.split(), *STEPS.split()} <= {*make.TASKS, *make.STEPS}
-    assert {*TASKS.split(), *VARIABLES.split(), "NAME", "BOOK"} <= {*(ROOT / "Makefile").read_text("utf-8").split()}
+    words = (ROOT / "Makefile").read_text("utf-8").split()
+    assert {*TASKS.split(), *VARIABLES.split(), "NAME", "BOOK", "REDIRECT"} <= {*words}
 
 
 @pytest.mark.parametrize("name", VARIABLES.split())
 def test_a_released_variable_changes_a_setting_of_the_tasks(name):
-    assert vars(make.Tasks({name: "other"})) != vars(make.Tasks({}))
+    def settings(variables):
+        tasks = make.Tasks(variables)
+        return vars(tasks) | {"installer": vars(tasks.installer)}
+
+    assert settings({name: "other"}) != settings({}) == settings({})
+
+
+def test_the_chapter_task_passes_on_each_redirect(monkeypatch):
+    commands = []
+    monkeypatch.setattr(make, "run", lambda *command, **_: commands.append(command))
+    monkeypatch.setattr(make.Tasks, "need", lambda *_: None)
+    monkeypatch.setenv("NAME", "trends")
+    monkeypatch.setenv("REDIRECT", "a=b c=d")
+    make.Tasks({}).chapter()
+    assert commands[0][-3:] == ("trends", "--redirect=a=b", "--redirect=c=d")
