@@ -19,7 +19,7 @@ from nbval.plugin import IPyNbCell
 
 from tools.outputs import Outputs, difference
 
-pytest_plugins = ["tests.chapters", "tests.tiers", "tests.unaffected"]
+pytest_plugins = ["tests.chapters"]
 
 FORK_SERVER = None
 if sys.platform == "linux" and find_spec("psutil"):  # Elsewhere the kernels start in the usual, slower way.

@@ -1,7 +1,7 @@
 """Measure how fast `stress` runs the chapters' claims, and how soon it finds each of their known mistakes.
 
 The claims and the mistakes come from the notebooks and their controls. The times are processor time, and don't include
-shrinking. A mistake gets the release test's budget, and is starred if it needs more runs than the notebook has.
+shrinking. A mistake gets a rare control's budget, and is starred if it needs more runs than the notebook has.
 
 Run: ``python benchmarks/random_search.py [CHAPTER...]``
 """
@@ -46,7 +46,7 @@ def report(chapter: str, name: str) -> None:
     passed, whole = measure(chapter, name, Mistake(), factor=1)
     print(f"\n{chapter}, {name}: {passed.runs:,} runs in {whole:.1f} s, {passed.steps / whole:,.0f} steps a second")
     for mistake in table_of(chapter)[name]:
-        found, seconds = measure(chapter, name, mistake, notebook_claims.RELEASE_FACTOR)
+        found, seconds = measure(chapter, name, mistake, notebook_claims.RARE_FACTOR)
         when = "missed" if found else f"run {found.runs:,}{'*' if found.runs > passed.runs else ''}"
         print(f"  {when:12}{seconds:6.2f} s {seconds / whole:6.2f}  {' '.join(str(mistake).split())[:80]}", flush=True)
 

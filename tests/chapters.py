@@ -1,21 +1,16 @@
 """Select a chapter's tests: `pytest --chapter consistency/voting`, which `make check-chapter` runs.
 
-A chapter's own files are named after it. Elsewhere, a test belongs to the chapter that one of its parameters names. A
-test without such a parameter belongs to every chapter that its code mentions, for example through `NOTEBOOKS`.
-Importing every test would take longer than running most of these, so we collect only the files whose text suggests
-that they have some, and `test_chapters.py` checks that this misses none. With `--prose`, only `FOR_PROSE` is searched.
+We collect the files that are named after the chapter and the files that test every chapter, and leave out any case
+whose parameters name only other chapters. With `--prose`, we collect only `FOR_PROSE`.
 """
 
 import json
-import re
 import subprocess
-from functools import cache
 from pathlib import Path
 
 import pytest
 
-from tests.mentions import mentions, strings_in
-from tests.repository import NOTEBOOKS, ROOT, code_cells, read, short, source_of
+from tests.repository import NOTEBOOKS, ROOT, code_cells, read, source_of
 
 CHAPTERS = [path.relative_to(ROOT / "chapters").with_suffix("").as_posix() for path in NOTEBOOKS]
 
@@ -33,29 +28,25 @@ FOR_PROSE = (
     "tests/tools/test_bets.py",
     "tests/tools/test_contents.py",
     "tests/tools/test_lab.py",
-    "tests/tools/test_slides.py",
 )
 """The files whose tests read the chapters' Markdown."""
 
 FOR_EVERY_CHAPTER = (
+    *FOR_PROSE,
+    "tests/test_coding_exercises.py",
+    "tests/test_notebook_exercises.py",
+    "tests/test_open_cells.py",
+    "tests/test_readme.py",
+    "tests/book/test_course.py",
     "tests/book/test_every_page.py",
+    "tests/book/test_pages.py",
+    "tests/browser/test_cells.py",
     "tests/controls/test_controls.py",
     "tests/experiments/test_bets.py",
     "tests/experiments/test_sweep.py",
+    "tests/promise/test_released_links.py",
     "tests/promise/test_released_notebooks.py",
 )
-"""The files of which CI runs only a sample, but `--chapter` selects all the chapter's cases."""
-
-WHOLE_BOOK = (
-    "tests/book/test_extensions.py::test_the_ledger_has_every_claim",
-    "tests/book/test_pages.py::test_each_page_marks",
-    "tests/book/test_search.py::test_a_search_for",
-    "tests/project/test_handout.py::test_every_section_to_read",
-    "tests/promise/test_released_cells.py",
-    "tests/promise/test_released_links.py",
-    "tests/tools/test_contents.py::test_the_cover",
-)
-"""The tests that a change to any chapter can break, although they don't mention it, by the start of their IDs."""
 
 ALSO_FOR = {
     "tests/foundations/test_background.py": ["background"],
@@ -102,19 +93,6 @@ ALSO_FOR = {
 """The tests of code that chapters use, where the file's name doesn't say which chapters those are."""
 
 
-ANY_CHAPTER = re.compile(r"\b(NOTEBOOKS|CHAPTERS|pages_in_order)\b|\*\.ipynb")
-"""The signs that a file has tests for chapters that it doesn't name."""
-
-WITHOUT_A_SIGN = (
-    "tests/browser/test_cells.py",
-    "tests/browser/test_game.py",
-    "tests/project/test_teach.py",
-    "tests/promise/test_moved.py",
-    "tests/tools/translation/test_catalogue.py",
-)
-"""The other files that have such tests, apart from those in the lists above."""
-
-
 def controls_path(chapter):
     return ROOT / "tests/controls/tables" / f"{chapter}.py"
 
@@ -131,7 +109,10 @@ def _test_file(chapter):
     return Path(chapter).with_name(f"test_{Path(chapter).name}.py")
 
 
-@cache
+EXPERIMENTS = {*map(experiments_path, CHAPTERS)}
+"""The files that try the changes which the chapters suggest. All their tests count as `slow`."""
+
+
 def own_paths(chapter):
     """Return the chapter's notebook, its package for the doctests, and the tests that it has to pass whole."""
     paths = [ROOT / "chapters" / f"{chapter}.ipynb", ROOT / "distlib" / chapter, ROOT / "tests" / _test_file(chapter)]
@@ -139,91 +120,36 @@ def own_paths(chapter):
     return [path for path in [*paths, experiments_path(chapter)] if path.exists()]
 
 
-@cache
-def chapters_in(text):
-    """Return the chapters that a name, a path, a URL or a pattern such as `*.ipynb` refers to."""
-    if text.endswith("*.ipynb"):
-        return {*CHAPTERS}
-    return {text.removesuffix(".ipynb"), *re.findall(r"chapters/([\w/]+)", text)}.intersection(CHAPTERS)
+def chapter_named(name):
+    """Return a chapter's name, given that name, its page or the path of its notebook."""
+    return Path(name).as_posix().rpartition("chapters/")[2].removesuffix(".ipynb")
 
 
-@cache
-def owners_of(path):
-    """Return the chapters that have a file among their own."""
-    return {chapter for chapter in CHAPTERS if any(map(path.is_relative_to, own_paths(chapter)))}
-
-
-@cache
-def text_with_helpers(path):
-    """Return the text of a file of tests, and of the test helpers that it imports, except the general ones."""
-    texts, paths = [], [path]
-    for each in paths:
-        texts.append(each.read_text(encoding="utf-8"))
-        modules = re.findall(r"(?m)^from (tests\.(?!chapters |repository )[\w.]+) import", texts[-1])
-        helpers = dict.fromkeys(ROOT / f"{module.replace('.', '/')}.py" for module in modules)
-        paths += [helper for helper in helpers if helper.is_file() and helper not in paths]
-    return "\n".join(texts)
-
-
-@cache
-def possible_chapters(path):
-    """Return the chapters for which a file may have tests, without importing it."""
-    text = text_with_helpers(path)
-    listed = (*FOR_PROSE, *FOR_EVERY_CHAPTER, *WHOLE_BOOK, *WITHOUT_A_SIGN)
-    if ANY_CHAPTER.search(text) or any(test.startswith(short(path)) for test in listed):
-        return {*CHAPTERS}
-    return owners_of(path) | {chapter for chapter in CHAPTERS if chapter in text}
-
-
-def chapters_of(item):
-    """Return the chapters that a collected test belongs to."""
-    return owners_of(item.path) | (_chapters_named_by(item) if isinstance(item, pytest.Function) else set())
-
-
-def _chapters_named_by(item):
-    values = [*item.callspec.params.values()] if hasattr(item, "callspec") else []
-    named = strings_in([value for value in values if isinstance(value, str | Path)])
-    if item.get_closest_marker("release") or item.get_closest_marker("labs"):
-        texts = named if item.nodeid.startswith(FOR_EVERY_CHAPTER) else ()
-    elif item.nodeid.startswith(WHOLE_BOOK):
-        return {*CHAPTERS}
-    elif modules := [value for value in values if isinstance(value, Path) and value.is_relative_to(ROOT / "distlib")]:
-        return set().union(*map(owners_of, modules))
-    elif any(chapters_in(text) or text.startswith("book/") for text in strings_in(values)):
-        texts = strings_in(values)
-    else:
-        texts = mentions(item)
-    return set().union(*map(chapters_in, texts))
+def is_for(chapter, item):
+    """Return whether a test's parameters name this chapter, or no chapter at all."""
+    values = item.callspec.params.values() if hasattr(item, "callspec") else ()
+    named = {chapter_named(value) for value in values if isinstance(value, str | Path)}
+    return chapter in named or named.isdisjoint(CHAPTERS)
 
 
 def code_in(notebook):
     """Return the parts of a notebook that a change of prose leaves alone."""
-    return [(source_of(cell), cell["outputs"], cell["metadata"] | {"slides": []}) for cell in code_cells(notebook)]
-
-
-def committed(path):
-    """Return a notebook as it is in the last commit, or None if git doesn't know it."""
-    try:
-        return json.loads(subprocess.check_output(["git", "show", f"HEAD:./{path.name}"], cwd=path.parent))
-    except (OSError, subprocess.CalledProcessError):
-        return None
+    return [(source_of(cell), cell["outputs"], cell["metadata"]) for cell in code_cells(notebook)]
 
 
 def has_new_code(path):
     """Return whether a notebook's code cells differ from those of the last commit, if git knows the notebook."""
-    earlier = committed(path)
-    return earlier is not None and code_in(earlier) != code_in(read(path))
-
-
-@pytest.fixture
-def is_selected(pytestconfig):
-    """Return a predicate with which a slow test of all the pages skips those that `--chapter` leaves out."""
-    return lambda page: pytestconfig.option.chapter in (None, page)
+    try:
+        committed = subprocess.check_output(["git", "show", f"HEAD:./{path.name}"], cwd=path.parent)
+    except (OSError, subprocess.CalledProcessError):
+        return False
+    return code_in(json.loads(committed)) != code_in(read(path))
 
 
 def pytest_addoption(parser):
     parser.addoption("--chapter", metavar="NAME", help="select the tests of one chapter, such as consistency/voting")
     parser.addoption("--prose", action="store_true", help="with --chapter, select only the tests of its text")
+    parser.addoption("--affected", action="store_true", help="accepted for older scripts, and has no effect")
 
 
 def pytest_configure(config):
@@ -231,7 +157,7 @@ def pytest_configure(config):
     config.addinivalue_line("markers", "built: reads the built pages; any test with the fixture `book` gets this")
     if config.option.chapter is None:
         return
-    chapter = Path(config.option.chapter).as_posix().removeprefix("chapters/").removesuffix(".ipynb")
+    chapter = chapter_named(config.option.chapter)
     if chapter not in CHAPTERS:
         raise pytest.UsageError(f"There is no chapter {chapter!r}. The chapters are: {', '.join(CHAPTERS)}")
     config.option.chapter = chapter
@@ -247,26 +173,20 @@ def pytest_configure(config):
     else:
         has_nbval = config.option.nbval or config.option.nbval_lax
         paths = [path for path in own_paths(chapter) if has_nbval or path.suffix != ".ipynb"]
-        config.args = [*(str(path) for path in paths if not path.is_relative_to(ROOT / "tests")), str(ROOT / "tests")]
-
-
-def pytest_ignore_collect(collection_path, config):
-    is_searched = config.option.chapter and not config.option.file_or_dir
-    if is_searched and collection_path.match("test_*.py") and collection_path.is_relative_to(ROOT / "tests"):
-        return config.option.chapter not in possible_chapters(collection_path) or None
-    return None
+        config.args = [str(ROOT / path) for path in (*paths, *FOR_EVERY_CHAPTER)]
 
 
 def pytest_itemcollected(item):
     if "book" in getattr(item, "fixturenames", ()):
         item.add_marker("built")
+    if item.path in EXPERIMENTS:
+        item.add_marker("slow")
 
 
 def pytest_collection_modifyitems(config, items):
     if chapter := config.option.chapter:
-        selected = {item for item in items if chapter in chapters_of(item)}
-        config.hook.pytest_deselected(items=[item for item in items if item not in selected])
-        items[:] = [item for item in items if item in selected]
+        config.hook.pytest_deselected(items=[item for item in items if not is_for(chapter, item)])
+        items[:] = [item for item in items if is_for(chapter, item)]
 
 
 def pytest_terminal_summary(terminalreporter, config):

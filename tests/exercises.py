@@ -24,5 +24,5 @@ def exercise_cases(module: ModuleType, *, infinite: Collection[type]) -> list[An
         cases.append(pytest.param(replace(exercise, wrong=cheap), id=exercise.identifier))
         if expensive:
             name = f"{exercise.identifier}-infinite"
-            cases.append(pytest.param(replace(exercise, wrong=expensive), id=name, marks=pytest.mark.release))
+            cases.append(pytest.param(replace(exercise, wrong=expensive), id=name, marks=pytest.mark.slow))
     return cases

@@ -31,7 +31,7 @@ def test_two_workers_run_a_notebook_in_one_kernel_without_the_users_profile(tmp_
     assert not (tmp_path / "profiles").exists()
 
 
-@pytest.mark.release
+@pytest.mark.slow
 def test_a_notebook_inherits_nothing_from_one_that_changed_a_library_and_then_hung(tmp_path):
     write_notebook(tmp_path / "a.ipynb", "import distlib, math, time; math.pi = 3", "time.sleep(1000)")
     checks = ["assert math.pi > 3", "assert 'distlib' not in sys.modules", "assert os.path.exists('b.ipynb')"]

@@ -13,7 +13,7 @@ permissions:
 jobs:
   release-test:
     runs-on: ubuntu-latest
-    timeout-minutes: 240
+    timeout-minutes: 180
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-python@v7
@@ -23,4 +23,4 @@ jobs:
             3.14
             3.12
       - run: sudo apt-get update && sudo apt-get install -y --no-install-recommends nginx fonts-dejavu-core fonts-wqy-microhei
-      - run: python make.py --keep-going test-all browser-test release-test
+      - run: python make.py --keep-going journeys release-test

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable
 from functools import cache
 from typing import Literal
 
@@ -69,14 +68,6 @@ class Reader:
 
 EVERY_THEME = pytest.mark.parametrize("reader", [("file", theme, DESK) for theme in THEMES], indirect=True, ids=THEMES)
 ON_A_PHONE = pytest.mark.parametrize("reader", [("file", "light", PHONE)], indirect=True, ids=["phone"])
-
-
-def sweep(names: Iterable[str], *sample: str) -> pytest.MarkDecorator:
-    """Run a test twice: with a sample of `names` on every change, and with all the others before a release."""
-    others = [name for name in names if name not in sample]
-    return pytest.mark.parametrize(
-        "names", [pytest.param(sample, id="sample"), pytest.param(others, id="others", marks=pytest.mark.release)]
-    )
 
 
 AXE = {"axe-core@4.14.1": "FHfa+lmNjQZfJz1q8wKqIDwC6DExcHt/pkjNQb09a3NPjCKg2rhu5qb2S4r76ASyFNNtuFooJpZe37OgudVGtQ=="}

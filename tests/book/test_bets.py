@@ -67,6 +67,7 @@ def context(browser: Browser) -> Iterator[BrowserContext]:
 
 
 @pytest.mark.browser
+@pytest.mark.journey
 def test_a_bet_reports_its_error_and_is_remembered(context: BrowserContext, origins: dict[str, str]) -> None:
     page = context.new_page()
     page.goto(f"{origins['http']}/chapters/transactions/two_phase_commit.html")

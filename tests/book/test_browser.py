@@ -28,6 +28,7 @@ def test_the_theme_follows_the_system_preference(reader: Reader) -> None:
     assert page.locator("html").get_attribute("data-mode") != "auto"
 
 
+@pytest.mark.journey
 def test_searching_a_book_on_disk_for_a_term_finds_the_glossary(reader: Reader) -> None:
     page = reader.open("search.html?q=idempotent")
     page.locator("#search-results li a").first.wait_for()

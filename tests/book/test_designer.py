@@ -10,7 +10,7 @@ from playwright.sync_api import expect
 from distlib.puzzles import PUZZLES
 from game import games
 from tests.book.playing import board_of, open_solved_puzzles, press, return_to_the_cover, ship, skip_to_the_blueprint
-from tests.book.reader import barriers_in_either_theme, sweep
+from tests.book.reader import barriers_in_either_theme
 
 pytestmark = pytest.mark.browser
 
@@ -43,11 +43,10 @@ def assert_every_question_fits(board, name):
         assert board.locator("dialog").evaluate(OVERFLOW) == 0, (name, place)
 
 
-@sweep(filter(games.blueprint, PUZZLES), "one yes", "a short log")
-def test_a_blueprint_can_be_failed_and_then_solved_by_keyboard_on_a_phones_screen(page, names):
+def test_a_blueprint_can_be_failed_and_then_solved_by_keyboard_on_a_phones_screen(page):
     page.set_viewport_size(PHONE)
     open_solved_puzzles(page)
-    for name in names:
+    for name in filter(games.blueprint, PUZZLES):
         board = puzzles_blueprint_on_a_phone(page, name)
         screen = board.locator("dialog")
         failing = max((each for each in designs(name) if each["verdict"] != "holds"), key=lambda each: len(each["why"]))

@@ -1,7 +1,7 @@
 """The checks that every built page must pass in a browser.
 
 Loading a page takes longer than most checks, so the tests of one page share a window: over HTTP, where its cells are
-live, on a light desktop. Every check runs on a fixed sample of the pages, and on the others before a release.
+live, on a light desktop.
 """
 
 from __future__ import annotations
@@ -21,10 +21,8 @@ from tests.book.reader import (
     Reader,
     barriers_in_either_theme,
     collisions,
-    sweep,
     turn,
 )
-from tests.tiers import is_in_sample
 
 pytestmark = pytest.mark.browser
 
@@ -43,10 +41,6 @@ DIALS = "article .ds-dial input[type=range]"
 CHAPTER = "chapters/transactions/two_phase_commit"
 LAID_OUT_ON_LOADING = ("book/index", "book/puzzles")
 """The pages whose boards choose between a desktop's layout and a phone's when they load."""
-VISITED = [
-    page if page in LAID_OUT_ON_LOADING or is_in_sample(page, 5) else pytest.param(page, marks=pytest.mark.release)
-    for page in [*PAGES, "search"]
-]
 
 
 class Visit(NamedTuple):
@@ -55,7 +49,7 @@ class Visit(NamedTuple):
     shift: float
 
 
-@pytest.fixture(scope="module", params=VISITED)
+@pytest.fixture(scope="module", params=[*PAGES, "search"])
 def visit(request: pytest.FixtureRequest, browser: Browser, origins: dict[str, str]) -> Iterator[Visit]:
     """Open a page, and note how far its layout shifted before any bet was revealed."""
     reader = Reader(browser, origins["http"], "light", DESK)
@@ -106,16 +100,12 @@ def test_a_page_makes_no_external_requests_and_logs_no_errors(visit):
     assert visit.reader.complaints == []
 
 
-@sweep([*PAGES, "search", "genindex"], "book/index", "book/glossary", CHAPTER)
-def test_a_page_works_from_a_file_and_has_no_accessibility_violations_in_either_theme(reader, names):
-    violations = {}
-    for name in names:
-        page = reader.open(f"{name}.html")
-        assert_every_formula_is_drawn(page)
-        if found := barriers_in_either_theme(page):
-            violations[name] = found
-        assert reader.foreign == reader.complaints == [], name
-    assert violations == {}
+@pytest.mark.parametrize("name", [*PAGES, "search", "genindex"])
+def test_a_page_works_from_a_file_and_has_no_accessibility_violations_in_either_theme(reader, name):
+    page = reader.open(f"{name}.html")
+    assert_every_formula_is_drawn(page)
+    assert not barriers_in_either_theme(page)
+    assert reader.foreign == reader.complaints == []
 
 
 @ON_A_PHONE
@@ -124,8 +114,8 @@ def test_a_dial_responds_on_a_phone(reader):
 
 
 @pytest.mark.parametrize("reader", [("file", "light", {"width": 390, "height": 844})], indirect=True, ids=["phone"])
-@sweep(PAGES, CHAPTER, "chapters/computing/scheduling")
-def test_no_labels_collide_in_the_chinese_figures_on_a_phone(reader, book, names):
-    chapters = [name for name in names if "<text" in (book / f"zh/{name}.html").read_text(encoding="utf-8")]
-    assert chapters
-    assert {name: found for name in chapters if (found := collisions(reader.open(f"zh/{name}.html")))} == {}
+@pytest.mark.parametrize("name", PAGES)
+def test_no_labels_collide_in_the_chinese_figures_on_a_phone(reader, book, name):
+    if name != CHAPTER and "<text" not in (book / f"zh/{name}.html").read_text(encoding="utf-8"):
+        pytest.skip("this page has no labelled figures")
+    assert not collisions(reader.open(f"zh/{name}.html"))

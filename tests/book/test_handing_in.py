@@ -14,7 +14,7 @@ from tests.book.reader import DESK, Reader
 from tools.lab import CHAPTERS, as_in_lab
 from tools.site.check import PANEL, open_notebook
 
-pytestmark = pytest.mark.release
+pytestmark = pytest.mark.browser
 
 
 @pytest.fixture

@@ -18,7 +18,7 @@ from tests.book.reading import VOTING
 from tests.book.test_kernel_guards import CONNECTS, STATUS
 from tests.repository import ROOT
 
-pytestmark = [pytest.mark.browser, pytest.mark.release]
+pytestmark = pytest.mark.browser
 
 EXPERIMENT = ".tag_experiment"
 PASSWORD = secrets.token_hex(16)

@@ -69,6 +69,7 @@ LINK = "(sent) => book.link.write('a', { ...sent, release: book.released.release
 KEEP = "([name, kept]) => localStorage.setItem(name, JSON.stringify(kept))"
 
 
+@pytest.mark.journey
 def test_edits_stored_by_the_first_release_are_restored(desk: Desk) -> None:
     page = desk.read()
     original = code(page)
@@ -180,6 +181,7 @@ OLD_LINKS = {
 
 
 @pytest.mark.parametrize(("link", "carries"), OLD_LINKS.items())
+@pytest.mark.journey
 def test_an_old_link_opens(desk: Desk, link: str, carries: str) -> None:
     assert desk.open(link).locator(".sent textarea").input_value() == carries
 

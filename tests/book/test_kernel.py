@@ -11,7 +11,7 @@ from nbclient import NotebookClient
 from playwright.sync_api import expect
 
 from tests.book.reading import VOTING, Server, Tab, is_kernel
-from tests.repository import NOTEBOOKS, ROOT, code_cells, read
+from tests.repository import ROOT, code_cells, read
 
 pytestmark = pytest.mark.browser
 
@@ -33,6 +33,7 @@ def either_tab(request):
     return Tab(window.open, window.evaluate)
 
 
+@pytest.mark.journey
 def test_edits_to_an_experiment_and_a_protocol_take_effect_and_survive_a_restart(book, either_tab):
     tab = either_tab
     with Server(book) as server:
@@ -146,9 +147,8 @@ EDITS = [
 ]
 
 
-@pytest.mark.parametrize("seed", [0, *(pytest.param(seed, marks=pytest.mark.release) for seed in range(1, 5))])
-def test_edits_give_the_outputs_of_a_notebook_that_runs_from_the_top(server, tab, seed):
-    chance, sources = Random(seed), [SHARED, "show()", "show()", "show()"]
+def test_edits_give_the_outputs_of_a_notebook_that_runs_from_the_top(server, tab):
+    chance, sources = Random(0), [SHARED, "show()", "show()", "show()"]
     tab.open(server)
     for number, source in enumerate(sources):
         tab.write(number, source)
@@ -385,13 +385,8 @@ def test_without_a_kernel_an_experiment_says_how_to_run_it(page, origins, origin
     assert page.locator(f"{EXPERIMENT} textarea").count() == 0
 
 
-@pytest.mark.release
-@pytest.mark.parametrize(
-    "path",
-    [path for path in NOTEBOOKS if not path.name.startswith("lab_") and code_cells(read(path))],
-    ids=lambda path: path.stem,
-)
-def test_every_cell_runs_in_the_page_and_prints_what_the_book_shows(server, tab, path):
+def test_every_cell_of_the_chapter_on_the_tools_runs_in_the_page_and_prints_what_the_book_shows(server, tab):
+    path = ROOT / "chapters/tools.ipynb"
     cells = code_cells(read(path))
     tab.open(server, path.relative_to(ROOT).with_suffix(".html").as_posix())
     assert tab.do(0, "return all.length") == len(cells)

@@ -112,6 +112,7 @@ def test_another_site_cannot_frame_a_page(server, page, origins):
         page.set_content(f'<iframe src="{server.origin}/{VOTING}"></iframe>')
 
 
+@pytest.mark.journey
 def test_neither_a_stored_edit_nor_a_link_runs_by_itself(server, tab, page, traffic):
     tab.open(server)
     with page.expect_websocket():

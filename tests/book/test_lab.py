@@ -114,7 +114,6 @@ def test_a_reader_can_run_edit_save_and_reopen_a_chapter(browser: Browser, addre
     reader.context.close()
 
 
-@pytest.mark.release
 def test_a_link_shows_its_section_on_the_first_click(browser, address, tmp_path) -> None:
     sections = {
         "Paxos on one page": "consistency/paxos.ipynb#paxos-on-one-page",
@@ -160,7 +159,6 @@ def test_a_stored_notebook_shows_its_figures_although_it_is_untrusted(browser, a
     reader.context.close()
 
 
-@pytest.mark.release
 def test_the_board_widget_plays_a_game_and_a_replay_in_the_theme_of_jupyterlab(browser: Browser, address: str) -> None:
     reader = Reader(browser, address, "light", DESK)
     page = reader.page

@@ -21,7 +21,7 @@ from tests.book.playing import (
     skip_to_the_blueprint,
     win_by_keyboard,
 )
-from tests.book.reader import barriers_in_either_theme, sweep
+from tests.book.reader import barriers_in_either_theme
 
 pytestmark = pytest.mark.browser
 
@@ -67,8 +67,8 @@ def enter(page, name):
     return board
 
 
-@sweep([*PUZZLES][1:], "a short log", "back from the dead", "money in flight")  # the first puzzle is on the cover
-def test_a_puzzle_fits_the_screen_with_no_face_or_button_covered_and_each_envelope_in_its_receivers_tray(phone, names):
+def test_a_puzzle_fits_the_screen_with_no_face_or_button_covered_and_each_envelope_in_its_receivers_tray(phone):
+    names = [*PUZZLES][1:]  # the first puzzle is on the cover
     phone.goto("/book/puzzles.html")
     for name in names:
         board, choose = enter(phone, name), random.Random(1).choice

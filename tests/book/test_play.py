@@ -30,7 +30,6 @@ from tests.book.playing import (
     win_by_keyboard,
     win_in,
 )
-from tests.book.reader import sweep
 from tests.repository import ROOT
 
 pytestmark = pytest.mark.browser
@@ -70,6 +69,7 @@ def test_an_edited_puzzle_is_played_on_its_board_with_the_puzzles_own_story_and_
     expect(cell.locator(".db-sign", has_text="SPLAT!")).to_be_visible()
 
 
+@pytest.mark.journey
 def test_the_cover_is_played_and_shared_from_a_file_in_under_a_megabyte(page: Page, book: Path) -> None:
     loaded: set[str] = set()
     page.on("request", lambda request: loaded.add(request.url.split("?")[0]))
@@ -100,13 +100,12 @@ def test_a_figure_opens_as_a_replay_from_which_the_reader_can_take_over(page: Pa
     figure.locator("button.db-letter").first.wait_for()
 
 
-@sweep(ON_THE_PAGE, "vote, then save", "a majority with a liar", "a file moves slowly")
-def test_a_puzzle_can_be_solved_by_keyboard_in_as_few_steps_as_the_model_checker_needs(page, names):
+def test_a_puzzle_can_be_solved_by_keyboard_in_as_few_steps_as_the_model_checker_needs(page):
     loaded = []
     page.on("request", lambda request: loaded.append(request.url))
     page.goto("/book/puzzles.html")
     assert len(ON_THE_PAGE) == page.locator(".puzzle").count() > 10
-    for name in names:
+    for name in ON_THE_PAGE:
         board = board_of(page, name)
         found = explore(**puzzle(name), stop_at_violation=True)
         if traces := [*found.violations.values(), *found.stuck.values()]:

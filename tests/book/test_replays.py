@@ -6,7 +6,7 @@ import pytest
 from playwright.sync_api import expect
 
 from game.replays import REPLAYS
-from tests.book.reader import DESK, PAGES, SKIP_BETS, Reader, sweep
+from tests.book.reader import DESK, PAGES, SKIP_BETS, Reader
 
 pytestmark = pytest.mark.browser
 
@@ -49,8 +49,8 @@ def test_a_replay_loads_only_when_it_is_near_and_then_plays_without_python(brows
     reader.context.close()
 
 
-@sweep([name for name in REPLAYS if f"chapters/{name}" in PAGES], "consistency/consensus", "caching/coherence")
-def test_with_reduced_motion_a_replay_waits_and_every_step_fits_its_place(browser, book, names):
+def test_with_reduced_motion_a_replay_waits_and_every_step_fits_its_place(browser, book):
+    names = [name for name in REPLAYS if f"chapters/{name}" in PAGES]
     reader = reader_of(browser, book)
     page = reader.page
     spills = {}

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from playwright.sync_api import expect
 
-from tests.book.reader import DESK, Reader, sweep
+from tests.book.reader import DESK, Reader
 
 pytestmark = pytest.mark.browser
 
@@ -145,8 +145,8 @@ CHINESE_SECTIONS = {
 
 
 @pytest.mark.parametrize("reader", [("http", "light", DESK)], indirect=True, ids=["http"])
-@sweep(CHINESE_SECTIONS, "指数退避", "读修复", "写偏斜")
-def test_a_search_for_a_chinese_term_leads_to_the_section_that_teaches_it(reader, names):
+def test_a_search_for_a_chinese_term_leads_to_the_section_that_teaches_it(reader):
+    names = CHINESE_SECTIONS
     found = {}
     for term in names:
         page = reader.open(f"zh/search.html?q={term}")
@@ -190,8 +190,8 @@ PLACES = {
 }
 
 
-@sweep(PLACES, "hot key", "Distributed locks", "Raft vs Paxos")
-def test_a_query_in_everyday_words_leads_to_the_place_that_answers_it(page, names):
+def test_a_query_in_everyday_words_leads_to_the_place_that_answers_it(page):
+    names = PLACES
     found = {}
     for query in names:
         page.goto(f"/search.html?q={query}")

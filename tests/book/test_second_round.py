@@ -17,7 +17,6 @@ from tests.book.playing import (
     win_by_keyboard,
     win_in,
 )
-from tests.book.reader import sweep
 
 pytestmark = pytest.mark.browser
 
@@ -29,10 +28,9 @@ def shortest_attack(name, change):
     return min(trace[-1].time_seconds for trace in (*found.violations.values(), *found.stuck.values()))
 
 
-@sweep(filter(games.changes, games.NAMES), "a bank times out", "a shop and its warehouse")
-def test_a_change_can_be_played_by_keyboard_in_as_few_steps_as_the_model_checker_needs(page, names):
+def test_a_change_can_be_played_by_keyboard_in_as_few_steps_as_the_model_checker_needs(page):
     open_solved_puzzles(page)
-    for name in names:
+    for name in filter(games.changes, games.NAMES):
         board = board_of(page, name)
         board.locator("[data-do='round 2']").press("Enter")
         for change in games.changes(name):

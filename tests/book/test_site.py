@@ -29,7 +29,7 @@ from tools.site.__main__ import build
 from tools.site._built_pages import parse, read_page
 from tools.site.check import PANEL, cells_of, open_notebook, run_cell
 
-pytestmark = pytest.mark.release
+pytestmark = pytest.mark.browser
 SPANNER, LAB = "whole_systems/spanner", "consistency/lab_etcd"
 CORRECTION = "The teacher has corrected this chapter."
 WITHOUT_SCIPY = """\

@@ -38,7 +38,7 @@ def run(page: Page, code: str) -> str:
 
 
 @LIVE
-@pytest.mark.parametrize("device", ["desktop", "iPad", pytest.param("iPhone", marks=pytest.mark.release)])
+@pytest.mark.parametrize("device", ["desktop", "iPad", "iPhone"])
 def test_the_snapshot_loads_and_ios_avoids_the_helper_that_crashes_safari(reader: Reader, device: str) -> None:
     navigator, touch_points = DEVICES[device]
 

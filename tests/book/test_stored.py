@@ -44,6 +44,7 @@ def cell_ending_in(page, ending):
     return next(cell for cell in cells if cell.locator("textarea").input_value().endswith(ending))
 
 
+@pytest.mark.journey
 def test_an_edited_cell_comes_back_with_its_earlier_version(page):
     come_back(page, CHAPTER)
     cell = cell_ending_in(page, "# my note")
@@ -79,6 +80,7 @@ def test_a_bet_stays_placed_and_a_skipped_bet_stays_skipped(page):
     expect(page.locator("#your-bets li")).to_contain_text("You bet 270")
 
 
+@pytest.mark.journey
 def test_a_chinese_reader_returns_to_the_chinese_page_with_the_bet_and_the_edit(page):
     come_back(page, CHAPTER, "zh")
     expect(page.locator("html")).to_have_attribute("lang", re.compile("^zh"))
@@ -86,6 +88,7 @@ def test_a_chinese_reader_returns_to_the_chinese_page_with_the_bet_and_the_edit(
     expect(cell_ending_in(page, "# 我的笔记")).to_contain_text("class Hasty")
 
 
+@pytest.mark.journey
 def test_solved_puzzles_keep_their_stars_and_medals(page):
     come_back(page, "book/puzzles.html")
     assert page.locator(".solved").evaluate_all("all => all.map(({id}) => id)") == [

@@ -36,6 +36,7 @@ def try_it(cell: Locator, *changes: tuple[str, str]) -> str:
     ],
     ids=["two-phase commit", "voting"],
 )
+@pytest.mark.journey
 def test_a_reader_breaks_and_repairs_a_protocol_in_the_page(
     reader: Reader, name: str, number: int, repair: tuple[str, str], breaks: str, holds: str
 ) -> None:

@@ -59,8 +59,9 @@ def printed(page: str, number: int) -> str:
 
 
 @pytest.mark.slow
-def test_a_page_prints_the_same_output_as_the_notebook(packed: Path, is_selected) -> None:
-    cells = [cell for cell in CELLS if is_selected(cell[0])]
+@pytest.mark.parametrize("chapter", [page for page, cells in LIVE_CELLS.items() if cells])
+def test_a_page_prints_the_same_output_as_the_notebook(packed: Path, chapter: str) -> None:
+    cells = [cell for cell in CELLS if cell[0] == chapter]
     sources = [(LIVE_CELLS[page][number]["source"], page, number) for page, number in cells]
     for cell, answer in zip(cells, answers(packed, *sources), strict=True):
         expected = f'"{INSTEAD[cell]}" fails' if cell in INSTEAD else printed(*cell).strip()
@@ -82,9 +83,10 @@ print(explore(tpc.banks(1), always={"atomic": tpc.all_or_nothing}))"""
 
 
 @pytest.mark.slow
-def test_a_page_accepts_the_right_answers(packed: Path, is_selected) -> None:
+@pytest.mark.parametrize("chapter", [page for page, cells in LIVE_CELLS.items() if cells])
+def test_a_page_accepts_the_right_answers(packed: Path, chapter: str) -> None:
     asked = []
-    for page, number in (cell for cell in CELLS if is_selected(cell[0])):
+    for page, number in (cell for cell in CELLS if cell[0] == chapter):
         if found := re.search(r"(\w+\.exercises\.\w+)\.check", LIVE_CELLS[page][number]["source"]):
             asked.append((f"{found[1]}.check({found[1]}.right[0])", page, number))
     for question, answer in zip(asked, answers(packed, *asked), strict=True):

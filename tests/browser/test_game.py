@@ -321,18 +321,17 @@ def ask_page(packed: Path, function: str, *asked: tuple[str, str, int]) -> list[
     return answers
 
 
-def test_the_exploration_in_a_cell_can_be_played_in_a_page(packed: Path, is_selected) -> None:  # noqa: F811
+def test_the_exploration_in_a_cell_can_be_played_in_a_page(packed: Path) -> None:  # noqa: F811
     cells = [(LIVE_CELLS[page][number]["source"], page, number) for page, number in CELLS]
     asked = [cell for cell in cells if re.search(r"\bexplore\(", cell[0])]
     asked += [cell for cell in cells if cell[1:] in {("transactions/two_phase_commit", 1), ("caching/coherence", 1)}]
     assert len(asked) > 4
-    asked = [cell for cell in asked if is_selected(cell[1])]
     for cell, answer in zip(asked, ask_page(packed, "cells.play", *asked), strict=True):
         assert "ds-lanes" in answer, cell
 
 
 @pytest.mark.slow
-def test_every_figure_of_an_explored_run_opens_as_a_game_a_step_before_its_end(packed: Path, is_selected) -> None:  # noqa: F811
+def test_every_figure_of_an_explored_run_opens_as_a_game_a_step_before_its_end(packed: Path) -> None:  # noqa: F811
     live, every = LIVE_CELLS, all_cells()
     cells = [
         (cell["source"], page, number)
@@ -341,7 +340,6 @@ def test_every_figure_of_an_explored_run_opens_as_a_game_a_step_before_its_end(p
         if number >= len(live.get(page, known))
     ]
     assert len(cells) > 15
-    cells = [cell for cell in cells if is_selected(cell[1])]
     for cell, answer in zip(cells, ask_page(packed, "figure_to_game.play", *cells), strict=True):
         assert ">Next: " in answer, cell
 

@@ -62,7 +62,7 @@ NOT_NEEDED = {
 }
 
 
-@pytest.mark.release
+@pytest.mark.slow
 def test_removing_any_effect_violates_a_property():
     assert unnoticed(CLAIMS) == NOT_NEEDED
 
@@ -191,7 +191,7 @@ def test_a_useless_cache_passes_no_exercise():
         assert bool(cc.exercises.through.hint(cache)) is (what not in harmless), what
 
 
-@pytest.mark.release
+@pytest.mark.slow
 def test_a_cache_with_an_infinite_state_space_is_not_accepted():
     @dataclass(frozen=True)
     class Counts(ThroughCache):

@@ -34,7 +34,7 @@ NOT_NEEDED = {
 """The effects that can be omitted without violating a property, each with the reason."""
 
 
-@pytest.mark.release
+@pytest.mark.slow
 def test_the_properties_detect_every_omitted_effect_except_optimizations():
     nodes = scheduling.thieves()
     assert leave_out(nodes, crashes=1, **scheduling.claims(nodes)).unnoticed == [*NOT_NEEDED]

@@ -55,7 +55,7 @@ NOT_NEEDED = {
 """The effects that can be omitted without violating a property, each with the reason."""
 
 
-@pytest.mark.release
+@pytest.mark.slow
 def test_the_properties_detect_every_omitted_effect_except_optimizations():
     answers = [omission for nodes, claims in CLAIMS.values() for omission in leave_out(nodes, **claims).tried]
     tried = {what.replace("CountOnly", "") for what, _ in answers}

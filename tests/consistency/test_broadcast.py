@@ -55,7 +55,7 @@ def test_each_algorithm_is_safe_and_live(name):
     assert explore(nodes, **options)
 
 
-@pytest.mark.release
+@pytest.mark.slow
 def test_removing_any_essential_effect_violates_a_property():
     claims = {}
     for name, (nodes, options) in CLAIMS.items():  # `leave_out` accepts goals only as `eventually_possible`

@@ -385,7 +385,7 @@ NOT_NEEDED = {
 }
 
 
-@pytest.mark.release
+@pytest.mark.slow
 def test_removing_any_needed_effect_of_raft_fails_a_claim_or_a_run_with_faults():
     left = lacking(CLAIMS).items()
     assert {what for what, kind in left if serves(**{kind.__name__.lower(): kind})} == NOT_NEEDED
@@ -412,7 +412,7 @@ PAXOS = {
 }
 
 
-@pytest.mark.release
+@pytest.mark.slow
 def test_removing_any_needed_effect_of_paxos_fails_a_claim():
     assert unnoticed(PAXOS) == {
         "Proposer.on_accepted: cancel timer",  # the proposer would just retry and learn the chosen value again

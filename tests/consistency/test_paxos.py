@@ -119,7 +119,7 @@ CLAIMS = {
 }
 
 
-@pytest.mark.release
+@pytest.mark.slow
 def test_removing_any_needed_effect_fails_a_claim():
     assert unnoticed(CLAIMS) == {
         "Proposer.on_accepted: cancel timer",  # the proposer would just retry and learn the chosen value again

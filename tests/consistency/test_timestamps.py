@@ -31,7 +31,7 @@ UNNOTICED = {
 }
 
 
-@pytest.mark.release
+@pytest.mark.slow
 def test_removing_any_essential_effect_violates_a_property():
     found = leave_out(ts.pair(), **IN_ORDER | {"clock_readings": (0.0,)}, **PROGRESS, crashes={"a": 1, "b": 1})
     assert {*found.unnoticed} == {*UNNOTICED}

@@ -64,7 +64,7 @@ UNNOTICED = {
 }
 
 
-@pytest.mark.release
+@pytest.mark.slow
 def test_only_the_listed_effects_can_be_removed_without_failing_a_claim():
     assert {*leave_out(ONE_AFTER_ANOTHER, **EVERY_ORDER, **PROGRESS, crashes=1).unnoticed} == {*UNNOTICED}
 

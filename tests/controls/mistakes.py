@@ -3,9 +3,9 @@
 import inspect
 from contextlib import contextmanager, nullcontext
 from dataclasses import dataclass, field, fields
+from types import CodeType
 
 from distlib.analysis.mutants import altered, leaving_out, named
-from tests.mentions import nested_code
 
 
 @dataclass(frozen=True)
@@ -13,7 +13,7 @@ class Mistake:
     """`breaks` names the property that must get a counterexample. A claim that compares two values has none.
 
     In a search by `stress`, it is the property that fails first, a `sometimes` claim that loses its witness, or an
-    exception such as "raises IndexError". A mistake `is_rare` if only the release test has enough runs to find it.
+    exception such as "raises IndexError". A mistake `is_rare` if the notebook has too few runs to find it.
     """
 
     breaks: str | None = field(default=None, kw_only=True)
@@ -116,6 +116,13 @@ class Patch(Mistake):
             yield
         finally:
             function.__code__ = correct
+
+
+def nested_code(code):
+    yield code
+    for constant in code.co_consts:
+        if isinstance(constant, CodeType):
+            yield from nested_code(constant)
 
 
 def class_named(name, nodes):

@@ -14,8 +14,8 @@ from tests.controls.mistakes import converted
 from tests.repository import ROOT, code_cells, python_of, read, short
 
 PROPERTY_KINDS = ("always", "sometimes", "eventually_possible", "eventually")
-RELEASE_FACTOR = 30
-"""A release tries this many times as many runs of `stress` as a notebook does."""
+RARE_FACTOR = 30
+"""The control for a rare mistake tries this many times as many runs of `stress` as the notebook does."""
 
 
 @cache
@@ -133,7 +133,7 @@ def results_of(chapter, name, mistake, factor=1):
 
 def fails(chapter, name, mistake):
     """Return whether the mistake makes a claim's check fail."""
-    results = results_of(chapter, name, mistake, RELEASE_FACTOR if mistake.is_rare else 1)
+    results = results_of(chapter, name, mistake, RARE_FACTOR if mistake.is_rare else 1)
     if mistake.breaks is None:
         assert {"checked", "predicted"} <= results.keys(), (
             f"The claim {name!r} checks properties, so its control must say which one fails. "

@@ -20,7 +20,7 @@ from distlib import claim
 from tests.chapters import CHAPTERS, controls_path
 from tests.controls.mistakes import Mistake
 from tests.controls.notebook_claims import (
-    RELEASE_FACTOR,
+    RARE_FACTOR,
     cells_of,
     claim_named,
     code_of,
@@ -38,12 +38,12 @@ def table_of(chapter):
     return import_module(name_of(path)).CONTROLS if path.exists() else {}
 
 
+def has_rare_mistake(chapter, name):
+    return any(mistake.is_rare for mistake in table_of(chapter)[name])
+
+
 CLAIMS = [(chapter, name) for chapter in CHAPTERS for name in table_of(chapter)]
-CONTROLS = [
-    pytest.param(chapter, name, mistake, marks=[pytest.mark.release] if mistake.is_rare else [])
-    for chapter, name in CLAIMS
-    for mistake in table_of(chapter)[name]
-]
+CONTROLS = [(chapter, name, mistake) for chapter, name in CLAIMS for mistake in table_of(chapter)[name]]
 
 
 @pytest.mark.parametrize("chapter", CHAPTERS)
@@ -86,8 +86,10 @@ def test_a_check_fails_with_the_mistake_that_it_rules_out(chapter, name, mistake
     assert fails(chapter, name, mistake), "enlarge the instance, or narrow the claim's words"
 
 
-@pytest.mark.release
-@pytest.mark.parametrize(("chapter", "name"), CLAIMS)
-def test_a_claim_passes_outside_its_notebook_and_with_thirty_times_the_runs(chapter, name):
+@pytest.mark.parametrize(
+    ("chapter", "name"),
+    [pytest.param(*each, marks=pytest.mark.slow if has_rare_mistake(*each) else pytest.mark.sweep) for each in CLAIMS],
+)
+def test_a_check_passes_without_a_mistake_in_as_many_runs_as_its_controls_get(chapter, name):
     _, words = claim_named(chapter, name)
-    claim(words, **results_of(chapter, name, Mistake(), RELEASE_FACTOR))
+    claim(words, **results_of(chapter, name, Mistake(), RARE_FACTOR if has_rare_mistake(chapter, name) else 1))

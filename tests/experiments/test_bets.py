@@ -44,6 +44,7 @@ def all_cases():
                     yield chapter, cell, node.lineno - 1, edited
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(("chapter", "cell", "row", "line"), [*all_cases()])
 def test_another_number_in_a_bet_crosses_no_claim(chapter, cell, row, line):
     sources, _ = cells_of(chapter)

@@ -198,7 +198,7 @@ def compared(rows, period, servers, replicas, samples):
     return replay.minutes_per_year, replay.two_more_replicas_minutes_per_year, replay.replacement_minutes_per_year
 
 
-@pytest.mark.release
+@pytest.mark.slow
 @pytest.mark.skipif(not (TRACE.exists() and LOS_ALAMOS.exists()), reason="the traces are not beside this project")
 def test_the_table_of_remedies_follows_from_the_traces():
     text = "".join("".join(cell["source"]) for cell in read(ROOT / "chapters" / "planning.ipynb")["cells"])
@@ -213,7 +213,7 @@ def test_the_table_of_remedies_follows_from_the_traces():
         assert f"| {name} ({np.diff(merged_spans(*outages)).mean():.0f} h) | {cells} |" in text
 
 
-@pytest.mark.release
+@pytest.mark.slow
 @pytest.mark.skipif(not LOS_ALAMOS.exists(), reason="the published trace is not beside this project")
 @pytest.mark.parametrize(("replicas", "wins"), [(3, 15), (5, 14)])
 def test_two_more_replicas_usually_beat_replacement_at_los_alamos(replicas, wins):

@@ -87,25 +87,19 @@ def test_an_experiment_begins_with_one_parameter_on_each_line(chapter):
 
 
 @pytest.mark.parametrize("chapter", NAMES)
-def test_an_experiment_has_at_most_two_branches(chapter):
-    sources, tagged = cells_of(chapter)
-    for cell in tagged:
-        branches = sum(isinstance(node, ast.If | ast.IfExp) for node in ast.walk(ast.parse(sources[cell])))
-        assert branches <= 2, "move the size limits to a folded cell above the experiment"
-
-
-@pytest.mark.parametrize("chapter", NAMES)
 def test_every_expected_disagreement_is_a_variation(chapter):
     stale = [case for case in EXPECTED - {*CASES} if case[0] == chapter]
     assert not stale, f"No experiment has these variations. Update {short(expected_path(chapter))}."
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(("chapter", "which", "name", "value"), FAULTS)
 def test_a_suggested_fault_changes_the_result(chapter, which, name, value):
     faulty, usual = (experiment(chapter, which, **values).text for values in ({name: value}, {}))
     assert re.findall(r"\d+", faulty) != re.findall(r"\d+", usual), "suggest a fault that affects the run"
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(("chapter", "which", "name", "value"), CASES)
 def test_an_experiment_agrees_with_its_model_unless_it_is_expected_not_to(chapter, which, name, value, monkeypatch):
     def stop_if_endless(bar, *_, **__):

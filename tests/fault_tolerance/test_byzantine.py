@@ -143,7 +143,7 @@ def test_a_request_that_is_ordered_twice_keeps_its_first_ticket():
     assert [send.message for send in node.execute()[1]] == [pbft.Reply(1)]
 
 
-@pytest.mark.release
+@pytest.mark.slow
 def test_removing_any_effect_fails_a_claim():
     live = {"messages": "fifo"}
     claims = {

@@ -55,7 +55,7 @@ NOT_NEEDED = {
 }
 
 
-@pytest.mark.release
+@pytest.mark.slow
 def test_removing_any_essential_effect_violates_a_property():
     assert unnoticed(CLAIMS) == NOT_NEEDED
 

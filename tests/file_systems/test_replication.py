@@ -102,7 +102,7 @@ def test_failover_from_a_permanently_failed_primary_needs_an_active_controller()
     assert explore(nodes | {"controller": idle}, **goal).stuck
 
 
-@pytest.mark.release
+@pytest.mark.slow
 def test_only_redundant_effects_survive_mutation_testing():
     """In one scenario the controller crashes and may wrongly suspect the primary. In the other, the primary is down."""
     claims = {"timers": rep.may_suspect("b1"), "always": SAFETY["always"], "max_states": 30_000, **LIVENESS}

@@ -39,7 +39,7 @@ def test_migration_is_safe_and_can_finish_even_if_every_node_crashes():
     assert found.states == 38_772
 
 
-@pytest.mark.release
+@pytest.mark.slow
 def test_only_performance_optimizations_survive_mutation_testing():
     tidy = {"sometimes": {"tidy": sharding.cleaned_up}}
     assert leave_out(sharding.chunk(), **CHECKS, **tidy).unnoticed == [*SURVIVING_MUTANTS]

@@ -79,7 +79,7 @@ def pareto_front(system, count, clients, level):
     [
         (0, 4, 3, True, 0.99),
         (1, 4, 3, False, 0.5),
-        *(pytest.param(seed, 7, 5, seed % 2, 0.9, marks=pytest.mark.release) for seed in range(2, 8)),
+        *(pytest.param(seed, 7, 5, seed % 2, 0.9, marks=pytest.mark.slow) for seed in range(2, 8)),
     ],
 )
 def test_the_placement_search_matches_brute_force(seed, regions, count, jitter, level):

@@ -106,7 +106,7 @@ def test_etcd_waits_for_the_disks_of_the_leader_and_the_serving_member(leader: s
     assert observed.low > SLOW_LEADER.raft_latency("client", leader, via=via).quantile(0.5)
 
 
-@pytest.mark.release
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("protocol", "changes", "client"),
     [
@@ -217,7 +217,7 @@ def test_downtime_under_node_and_zone_outages_agrees_with_the_model() -> None:
     assert not contains(observed, replace(system, outages={"*/*": Failures(20, 1)}).downtime().minutes_per_year)
 
 
-@pytest.mark.release
+@pytest.mark.slow
 def test_failovers_account_for_the_downtime_of_reliable_hardware() -> None:
     only_the_leader = replace(SMALL, outages={"east/1": Failures(730, 1 / 6)})
     failover = float(np.mean(simulate_outages(only_the_leader, "east/1", hours=30_000, seed=99).interruptions_seconds))

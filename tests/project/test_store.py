@@ -44,13 +44,13 @@ def for_release_except_one_per_step(parts):
     parameters, covered = [], set()
     for name, part in parts.items():
         step = step_of(part)
-        parameters.append(pytest.param(name, marks=[pytest.mark.release] if step in covered else []))
+        parameters.append(pytest.param(name, marks=[pytest.mark.slow] if step in covered else []))
         covered.add(step)
     return parameters
 
 
-STYLES = {path.stem: [pytest.mark.release] for path in sorted(STORES.glob("*.py"))}
-STYLES |= {"one_class": [], COMPLETE_STORE: [pytest.mark.slow]}
+STYLES = {path.stem: [pytest.mark.slow] for path in sorted(STORES.glob("*.py"))}
+STYLES["one_class"] = []
 
 
 @pytest.mark.parametrize("style", [pytest.param(style, marks=marks) for style, marks in STYLES.items()])
@@ -60,7 +60,7 @@ def test_correct_stores_pass_in_any_style(style):
     assert first_failure(import_module(f"tests.project.stores.{style}"), checks) is None
 
 
-@pytest.mark.release
+@pytest.mark.slow
 def test_a_correct_store_gets_full_marks_with_the_random_search():
     results = PROJECT.judge(import_module(f"tests.project.stores.{COMPLETE_STORE}"))
     assert [result.says for _, result in results if not result.points] == []
@@ -124,7 +124,7 @@ def test_reads_without_a_confirmation_get_nothing_for_step_6(monkeypatch):
     assert not any(points_of(given, scenarios_of(6)))
 
 
-@pytest.mark.release
+@pytest.mark.slow
 def test_mistakes_in_read_index_cost_no_points_in_steps_4_and_5(monkeypatch):
     right = SMALL_READ_QUORUM[0], " or self.now.term != self.term:", "if number == asked else names"
     wrong = SMALL_READ_QUORUM[1], ":", "if True else names"

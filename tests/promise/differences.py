@@ -7,7 +7,7 @@ between don't matter, and neither do other names imported on the same line.
 from __future__ import annotations
 
 import ast
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Container, Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from functools import cache
 from symtable import symtable
@@ -42,19 +42,28 @@ def identities_by_cell(cells: Sequence[str]) -> dict[int, tuple[int, ...]]:
     return identities
 
 
-def cells_to_run(released: Sequence[str], todays: Sequence[str], also: Iterable[int] = ()) -> dict[int, str]:
-    """Return the code to run, by cell: each cell that differs or is in `also`, and what these need from other cells."""
+def changed_cells(released: Sequence[str], todays: Sequence[str]) -> set[int]:
+    """Return the released cells that have a statement which today's notebook lacks."""
     still_there = {statement.identity for statement in statements_of(todays)}
-    statements = statements_of(released)
-    differ = {statement.cell for statement in statements if statement.identity not in still_there} | {*also}
-    wanted = {place for place, statement in enumerate(statements) if statement.cell in differ}
+    return {statement.cell for statement in statements_of(released) if statement.identity not in still_there}
+
+
+def needed_by(cells: Container[int], statements: Sequence[Statement]) -> set[int]:
+    """Return the indices of these cells' statements, and of all the statements that they depend on."""
+    wanted = {place for place, statement in enumerate(statements) if statement.cell in cells}
     for place in range(len(statements) - 1, -1, -1):  # a statement needs only earlier ones
         if place in wanted:
             wanted |= {*statements[place].needs}
+    return wanted
+
+
+def code_to_run(released: Sequence[str], cells: Container[int]) -> dict[int, str]:
+    """Return the code to run, by cell: the whole of each of these cells, and what they need from the others."""
+    statements = statements_of(released)
     parts: dict[int, list[str]] = {}
-    for place in sorted(wanted):
+    for place in sorted(needed_by(cells, statements)):
         parts.setdefault(statements[place].cell, []).append(statements[place].source)
-    return {cell: released[cell] if cell in differ else "\n".join(sources) for cell, sources in parts.items()}
+    return {cell: released[cell] if cell in cells else "\n".join(sources) for cell, sources in parts.items()}
 
 
 def statements_of(cells: Iterable[str]) -> list[Statement]:

@@ -10,19 +10,14 @@ from inspect import getattr_static
 from pathlib import Path
 from typing import Any
 
-import pytest
-
 from tools.record_api import PROMISES
 
 RELEASES = sorted(
     (path.name.removesuffix(".json.gz") for path in PROMISES.glob("*.json.gz")),
     key=lambda release: [*map(int, release.split("."))],
 )
-
-
-def when_to_run(release: str) -> pytest.MarkDecorator:
-    """Return the marker for a test that runs a release's code: CI runs only that of the latest release."""
-    return pytest.mark.slow if release == RELEASES[-1] else pytest.mark.release
+CHOSEN = PROMISES / "chosen"
+"""For each release, the cells that the tests run, which `choose_cells.py` writes."""
 
 
 def read(path: Path) -> dict[str, Any]:
@@ -40,6 +35,13 @@ def promise_of(release: str) -> dict[str, Any]:
             for module, more in modules.items():
                 record[part][module] = record[part][module] | more if module in record[part] else more
     return record
+
+
+@cache
+def chosen_cells(release: str) -> dict[str, list[int]]:
+    """Return the positions of a release's chosen cells, by chapter, or nothing if they haven't been chosen yet."""
+    path = CHOSEN / f"{release}.json.gz"
+    return read(path) if path.exists() else {}
 
 
 def find(module: str, name: str) -> Any:

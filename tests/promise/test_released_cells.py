@@ -21,11 +21,8 @@ from book._ext import old_cells
 from book._ext.downloads import for_download
 from tests.browser.test_cells import packed  # noqa: F401
 from tests.browser.test_game import ask_page
-from tests.promise.record_code import listings
-from tests.promise.records import PROMISES, RELEASES, promise_of, read, when_to_run
-from tests.promise.test_released_notebooks import is_corrected
+from tests.promise.records import PROMISES, RELEASES, promise_of, read
 from tests.repository import ROOT
-from tests.tiers import is_in_sample
 from tools.bundle_python import all_cells
 
 RECORDS = old_cells.records()
@@ -63,10 +60,10 @@ from IPython.core.interactiveshell import InteractiveShell
 from IPython.utils.capture import capture_output
 from book.kernel import cell
 InteractiveShell.instance()
-page, sources, wanted = json.load(sys.stdin)
-cell.prepare(page, "en")
+sources = json.load(sys.stdin)
+cell.prepare("tools", "en")
 errors = {}
-for number in wanted:
+for number in range(len(sources)):
     with capture_output() as shown:
         cell.run(sources[: number + 1], [], True)
     *outputs, report = (output.data for output in shown.outputs)
@@ -86,13 +83,9 @@ NEVER_RAN_IN_SANDBOX = {
     **{(release, "consistency/broadcast", "zh"): {4} for release in ("0.7.0", "0.8.0", "0.9.0", "0.10.0", "0.11.0")},
 }
 """The cells that raised a KeyError in their own release, which translated a name in only one of two places."""
-NEVER_RAN_IN_KERNEL = {
-    ("0.9.0", "file_systems/sharding", "zh"): (23, "ValueError"),
-    ("0.11.0", "consistency/broadcast", "zh"): (20, "KeyError"),
-}
-"""The chapters' cells that failed in their own release for the same reason, and the error of each."""
+PAGES = sorted({page for record in RECORDS.values() for page, editions in record.items() if editions["en"]["sandbox"]})
 
-todays_listings, todays_sandbox = cache(lambda: listings(ROOT)), cache(all_cells)
+todays_sandbox = cache(all_cells)
 
 
 def in_node(program, data):
@@ -141,20 +134,27 @@ def context(cell):
     return json.dumps([cell["before"], cell["after"]])
 
 
-def cases(releases, part, one_in):
-    """Return each edition of each page that has `part`. CI runs a sample of the latest release's English pages."""
-
-    def marker(release, page, language):
-        is_in_ci = (release, language) == (RELEASES[-1], "en") and is_in_sample(page, one_in)
-        return pytest.mark.slow if is_in_ci else pytest.mark.release
-
-    return [
-        pytest.param(release, page, language, marks=marker(release, page, language))
-        for release in releases
-        for page, editions in RECORDS.get(release, {}).items()
-        for language, edition in editions.items()
-        if edition[part] and (language == "en" or edition != editions["en"])
+def sandbox_edits(page, language):
+    """Return an edit of each of a page's cells in each release, as the page runs it, by release and position."""
+    today = {cell["source"].strip(): cell for cell in todays_sandbox().get(page, ())}
+    sources = {
+        (release, number): cell["source"]
+        for release, record in RECORDS.items()
+        if language in record.get(page, ())
+        for number, cell in enumerate(record[page][language]["sandbox"])
+    }
+    edits = [
+        (page, stored(release, source) | {"kind": None}, today.get(source), False)
+        for (release, _), source in sources.items()
     ]
+    cells = choose("forEdit", edits, language)
+    return {place: (sources[place] + NOTE, page, context(cell)) for place, cell in zip(sources, cells, strict=True)}
+
+
+def ask_once(folder, function, calls):
+    """Return the page's answer to each distinct call. Most cells are the same in several releases."""
+    distinct = [*dict.fromkeys(calls)]
+    return dict(zip(distinct, ask_page(folder, function, *distinct), strict=True)) if distinct else {}
 
 
 @pytest.mark.parametrize("release", RELEASES)
@@ -164,8 +164,9 @@ def test_the_pages_have_the_code_of_every_release(release):
         assert RECORDS[release][page]["en"]["listings"] == [source.strip() for source, _ in cells]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("language", ["en", "zh"])
-@pytest.mark.parametrize("release", [pytest.param(release, marks=when_to_run(release)) for release in RELEASES[1:]])
+@pytest.mark.parametrize("release", RELEASES[1:])
 def test_an_edit_or_a_link_finds_its_own_cell_even_if_the_chapter_has_lost_every_cell(release, language):
     editions = {page: editions[language] for page, editions in RECORDS[release].items()}
     edits = [
@@ -226,11 +227,9 @@ def test_the_page_finds_the_same_names_as_python_in_every_released_cell():
         assert words_in(code) == words_in(ast.unparse(WithoutText().visit(ast.parse(source)))), source
 
 
-@pytest.mark.parametrize("language", ["en", pytest.param("zh", marks=pytest.mark.release)])
-@pytest.mark.parametrize(
-    "release",  # CI runs the last release whose edits and links don't name it.
-    [pytest.param(one, marks=pytest.mark.slow if one == "0.11.0" else pytest.mark.release) for one in RELEASES[1:]],
-)
+@pytest.mark.slow
+@pytest.mark.parametrize("language", ["en", "zh"])
+@pytest.mark.parametrize("release", RELEASES[1:])
 def test_words_in_strings_and_comments_choose_no_release(release, language):
     def choices(words_by_page):
         edits, links = [], []
@@ -268,8 +267,9 @@ def test_an_edit_that_a_release_stored_with_a_similar_cell_still_finds_its_own()
     assert [cell["release"] for cell in found] == ["0.10.0", "0.11.0", "0.11.0"]
 
 
-@pytest.mark.parametrize("language", ["en", pytest.param("zh", marks=pytest.mark.release)])
-@pytest.mark.parametrize("release", [pytest.param(release, marks=when_to_run(release)) for release in RELEASES])
+@pytest.mark.slow
+@pytest.mark.parametrize("language", ["en", "zh"])
+@pytest.mark.parametrize("release", RELEASES)
 def test_a_saved_notebook_is_valid_and_has_an_edit_of_every_cell_in_its_place(release, language):
     editions = {page: editions.get(language, editions["en"]) for page, editions in RECORDS[release].items()}
     chapters = [
@@ -284,54 +284,44 @@ def test_a_saved_notebook_is_valid_and_has_an_edit_of_every_cell_in_its_place(re
         assert (setup, code, saved["leftOut"]) == (todays.cells[1].source, [edit["code"] for edit in edits], 0)
 
 
-@pytest.mark.parametrize(("release", "page", "language"), cases(RELEASES, "sandbox", one_in=6))
-def test_an_edited_cell_runs_in_the_sandbox(packed, release, page, language):  # noqa: F811
-    today = {cell["source"].strip(): cell for cell in todays_sandbox().get(page, ())}
-    sources = [cell["source"] for cell in RECORDS[release][page][language]["sandbox"]]
-    edits = [(page, stored(release, source) | {"kind": None}, today.get(source), False) for source in sources]
-    cells = choose("forEdit", edits, language)
-    asked = [(source + NOTE, page, context(cell)) for source, cell in zip(sources, cells, strict=True)]
-    answers = ask_page(packed, "cells.answer", *asked)
-    errors = {number: answer[:500] for number, answer in enumerate(answers) if "ds-answer-error" in answer}
-    for number in NEVER_RAN_IN_SANDBOX.get((release, page, language), ()):
-        assert "KeyError" in errors.pop(number)
-    assert errors == {}, REMEDY
+@pytest.mark.slow
+@pytest.mark.parametrize("page", PAGES)
+def test_each_distinct_edited_cell_runs_in_the_sandbox(packed, page):  # noqa: F811
+    edits = {
+        (release, language, number): call
+        for language in ("en", "zh")
+        for (release, number), call in sandbox_edits(page, language).items()
+    }
+    answers = ask_once(packed, "cells.answer", edits.values())
+    for (release, language, number), call in edits.items():
+        if number in NEVER_RAN_IN_SANDBOX.get((release, page, language), ()):
+            assert "KeyError" in answers[call]
+        else:
+            assert "ds-answer-error" not in answers[call], f"Cell {number} of {release} ({language}) fails. {REMEDY}"
 
 
-@pytest.mark.parametrize(("release", "page", "language"), cases(WITH_KERNEL, "listings", one_in=16))
-def test_an_edited_cell_runs_in_the_kernel(release, page, language):
-    # The reader has edited every cell. One that is still in the chapter runs there, which nbval checks.
-    sources, today = RECORDS[release][page][language]["listings"], todays_listings().get(page, ())
-    lost = [source for source in dict.fromkeys(sources) if source not in today and not is_corrected(source, release)]
-    edits = [(page, stored(release, source), None, True) for source in lost]
-    # A cell that a later release also had runs after that release's cells, and is tested with them.
-    wanted = [cell["above"] for cell in choose("forEdit", edits, language) if cell["release"] == release]
-    if not wanted:
-        pytest.skip("Today's chapter or a later release has all of these cells.")
-    job = json.dumps([page, [source + NOTE for source in sources], wanted])
+@pytest.mark.slow
+@pytest.mark.parametrize("language", ["en", "zh"])
+@pytest.mark.parametrize("release", WITH_KERNEL)
+def test_a_released_chapter_runs_in_the_kernel_with_every_cell_edited(release, language):
+    # The kernel treats all chapters alike, and test_released_notebooks.py runs the code of the others.
+    sources = [source + NOTE for source in RECORDS[release]["tools"][language]["listings"]]
     environment = os.environ | {"MPLBACKEND": "agg"}
     command = [sys.executable, "-c", RUN_IN_KERNEL]
-    printed = subprocess.check_output(command, input=job, encoding="utf-8", cwd=ROOT, env=environment)
-    errors = json.loads(printed.splitlines()[-1])
-    if (release, page, language) in NEVER_RAN_IN_KERNEL:
-        number, error = NEVER_RAN_IN_KERNEL[release, page, language]
-        assert error in errors.pop(str(number))[1]
-        # The cells below it still run, and report only that this one didn't finish.
-        errors = {key: told for key, told in errors.items() if told[0] != {"unfinished": [[number, error]]}}
-    assert errors == {}, REMEDY
+    printed = subprocess.check_output(command, input=json.dumps(sources), encoding="utf-8", cwd=ROOT, env=environment)
+    assert json.loads(printed.splitlines()[-1]) == {}, REMEDY
 
 
-@pytest.mark.parametrize(
-    ("release", "page"),
-    [
-        pytest.param(*case.values[:2], marks=case.marks)
-        for case in cases(RELEASES[1:], "sandbox", one_in=6)
-        if case.values[2] == "en"
-    ],
-)
-def test_every_step_of_a_shared_run_is_replayed(packed, release, page):  # noqa: F811
-    released = [cell for cell in read(PROMISES / "pages" / f"cells_{release}.json.gz") if cell["page"] == page]
-    sent = [(page, {"code": cell["code"], "cell": cell["number"]} | named(release)) for cell in released]
+@pytest.mark.slow
+@pytest.mark.parametrize("page", PAGES)
+def test_every_step_of_each_distinct_shared_run_is_replayed(packed, page):  # noqa: F811
+    released = [
+        cell | {"release": release}
+        for release in RELEASES[1:]
+        for cell in read(PROMISES / "pages" / f"cells_{release}.json.gz")
+        if cell["page"] == page
+    ]
+    sent = [(page, {"code": cell["code"], "cell": cell["number"]} | named(cell["release"])) for cell in released]
     found = choose("forLink", sent)
     broken = {}
     for function, is_drawn in (("cells.play", False), ("figure_to_game.play", True)):
@@ -341,7 +331,7 @@ def test_every_step_of_a_shared_run_is_replayed(packed, release, page):  # noqa:
             for run in cell["runs"]
             if old["isDrawn"] == is_drawn
         ]
-        for (code, *_, run), answer in zip(links, ask_page(packed, function, *links) if links else (), strict=True):
+        for (code, *_, run), answer in ask_once(packed, function, links).items():
             if f'class="ds-game" data-run="{run}"' not in answer:
                 broken[code, run] = answer[:300]
     assert broken == {}, REMEDY

@@ -80,7 +80,7 @@ def test_the_released_tasks_exist_in_the_runner_and_in_the_makefile():
 def test_a_released_variable_changes_a_setting_of_the_tasks(name):
     def settings(variables):
         tasks = make.Tasks(variables)
-        return vars(tasks) | {"installer": vars(tasks.installer)}
+        return vars(tasks) | {"installer": tasks.installer.pythons}
 
     assert settings({name: "other"}) != settings({}) == settings({})
 

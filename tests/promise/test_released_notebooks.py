@@ -1,15 +1,14 @@
 """The notebooks of every release still run, and their outputs still mean the same.
 
-A cell that is still in today's notebook isn't run here, because `pytest --nbval` checks its stored output. That output
-is compared with the release's instead. The other cells are run, by `make test-all` for a sample of the latest release's
-notebooks (see tests/tiers.py), and by `make release-test` for all the others.
+The cells that `choose_cells.py` chose are run. A cell that is still in today's notebook needn't be, because
+`pytest --nbval` checks its stored output, which is compared with the release's here.
 """
 
 from __future__ import annotations
 
 import re
 import sys
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from functools import cache
 from typing import Any
 
@@ -19,9 +18,9 @@ from IPython.core.history import HistoryManager
 from IPython.core.interactiveshell import InteractiveShell
 from IPython.utils.capture import capture_output
 
-from tests.promise.differences import cells_to_run, unchanged_cells
+from tests.promise.differences import changed_cells, code_to_run, unchanged_cells
 from tests.promise.meaning import change_in_meaning
-from tests.promise.records import RELEASES, promise_of, when_to_run
+from tests.promise.records import RELEASES, chosen_cells, promise_of
 from tests.repository import ROOT
 from tools.record_api import notebooks, said
 
@@ -127,12 +126,13 @@ def changes_in_stored_outputs(released: Cells, todays: Cells, release: str = "")
     return [*filter(None, found)]
 
 
-def changed_code(released: Cells, todays: Cells) -> dict[int, str]:
-    """Return the code whose results today's notebook doesn't show, by cell."""
+def changed_code(released: Cells, todays: Cells, chosen: Iterable[int]) -> dict[int, str]:
+    """Return the code for the chosen cells whose results today's notebook doesn't show, by cell."""
     unchanged = unchanged_cells(sources(released), sources(todays))
     # If cells were split or merged, their statements still exist, but there is no stored output to compare with.
     regrouped = [number for number, (_, output) in enumerate(released) if output and number not in unchanged]
-    return cells_to_run(sources(released), sources(todays), regrouped)
+    changed = changed_cells(sources(released), sources(todays)).union(regrouped)
+    return code_to_run(sources(released), changed.intersection(chosen))
 
 
 def faults(shell: InteractiveShell, released: Cells, code: dict[int, str], release: str = "") -> list[str]:
@@ -159,16 +159,14 @@ def test_the_stored_output_of_an_unchanged_cell_means_the_same(release: str, cha
 
 
 @pytest.mark.filterwarnings("default")
-@pytest.mark.parametrize(
-    ("release", "chapter"),
-    [pytest.param(release, chapter, marks=when_to_run(release)) for release, chapter in CHAPTERS],
-)
-def test_a_released_notebook_runs_and_its_outputs_mean_the_same(
+@pytest.mark.parametrize(("release", "chapter"), CHAPTERS)
+def test_the_chosen_cells_run_and_their_outputs_mean_the_same(
     release: str, chapter: str, shell: InteractiveShell, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.chdir((ROOT / "chapters" / chapter).parent)
     released = promise_of(release)["notebooks"][chapter]
-    code = changed_code(released, todays_notebooks().get(chapter, []))
+    assert chapter in chosen_cells(release), "Run  python -m tests.promise.choose_cells"
+    code = changed_code(released, todays_notebooks().get(chapter, []), chosen_cells(release)[chapter])
     found = faults(shell, released, code, release)
     assert not found, "\n\n".join([*found, REMEDY])
 
@@ -188,7 +186,7 @@ def test_a_cell_that_fails_or_changes_its_output_is_detected(
 ) -> None:
     above = [("numbers = [1, 2]", ""), ("size = len(numbers)", "")]
     released = [*above, (cell, "3")]
-    found = faults(shell, released, changed_code(released, above))
+    found = faults(shell, released, changed_code(released, above, [2]))
     assert len(found) == len(told)
     assert all(part in fault for part, fault in zip(told, found, strict=True))
 
@@ -196,24 +194,24 @@ def test_a_cell_that_fails_or_changes_its_output_is_detected(
 def test_a_changed_number_in_an_unchanged_cell_is_found_without_running_it() -> None:
     released = [("from model import rate", ""), ("print(rate())", "0.25")]
     todays = [("from model import rate, other", ""), ("print('new')", "new"), ("print(rate())  # per second", "0.35")]
-    assert changed_code(released, todays) == {}
+    assert changed_code(released, todays, [0, 1]) == {}
     (found,) = changes_in_stored_outputs(released, todays)
     assert "no longer prints: 0.25" in found
 
 
 def test_a_cell_that_was_split_is_run_because_it_has_no_stored_output() -> None:
     released = [("print(1)\nprint(2)", "1\n2")]
-    assert changed_code(released, [("print(1)", "1"), ("print(2)", "2")]) == {0: "print(1)\nprint(2)"}
+    assert changed_code(released, [("print(1)", "1"), ("print(2)", "2")], [0]) == {0: "print(1)\nprint(2)"}
 
 
 def test_only_changed_cells_and_their_dependencies_are_run() -> None:
     released = ["import math, json", "dice = [1]\nluck = 2", "dice.append(2)", "print(luck)", "print(dice)", "luck = 3"]
     todays = ["import math", "luck = 2\ndice = [1]", "print(luck)", "print(dice)", "luck = 3"]
-    assert cells_to_run(released, todays) == {
+    assert code_to_run(released, changed_cells(released, todays)) == {
         0: "import math, json", 1: "dice = [1]", 2: "dice.append(2)", 4: "print(dice)"
     }  # fmt: skip
 
 
 def test_a_call_that_advances_a_random_generator_is_run_before_a_cell_that_uses_the_generator() -> None:
     released = ["rng = default_rng(1)", "def throw():\n    return rng.random()", "throw()", "print(rng.random())"]
-    assert [*cells_to_run(released, released[:3])] == [0, 1, 2, 3]
+    assert [*code_to_run(released, [3])] == [0, 1, 2, 3]

@@ -9,7 +9,7 @@ import pytest
 from tools._teach import reasoning as exam
 
 
-@pytest.fixture(params=[range(10), pytest.param(range(10, 100), marks=pytest.mark.release)], ids=["sample", "sweep"])
+@pytest.fixture(params=[range(10), pytest.param(range(10, 100), marks=pytest.mark.slow)], ids=["sample", "sweep"])
 def chances(request):
     return map(Random, request.param)
 

@@ -229,4 +229,4 @@ def test_ctrl_c_stops_the_tasks_without_a_traceback_however_the_command_reacts(i
         os.killpg(runner.pid, signal.SIGINT)
         printed, errors = runner.communicate()
     assert (runner.returncode, errors) == (130, b"")
-    assert make.TASKS["help"].encode() not in printed
+    assert make.TASKS["help-all"].encode() not in printed

@@ -58,7 +58,7 @@ CLAIMS = {
 NOT_NEEDED = {"Optimistic.on_read: send aborted", "Optimistic.on_write: send aborted"}
 
 
-@pytest.mark.release
+@pytest.mark.slow
 def test_removing_any_necessary_effect_violates_a_property():
     assert unnoticed(CLAIMS) == NOT_NEEDED
 

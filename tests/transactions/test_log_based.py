@@ -27,7 +27,7 @@ def test_each_order_is_shipped_exactly_once_despite_message_loss():
     assert not few.stuck
 
 
-@pytest.mark.release
+@pytest.mark.slow
 def test_removing_any_necessary_effect_violates_a_property():
     assert leave_out(lb.business(customers=TWO), crashes=1, repair=True, **ONE_EACH).unnoticed == [
         # Both nodes start by calling `on_timer`, whose timer retransmits the message anyway.
@@ -70,7 +70,7 @@ def test_exercises_accept_right_answers_and_give_hints_for_wrong_ones(exercise):
 RECOVERY = {"crashes": {"database": 2}, "repair": True, "always": {"atomic": lb.atomic_and_durable}}
 
 
-@pytest.mark.release
+@pytest.mark.slow
 def test_aries_recovers_two_interleaved_transactions():
     explore(lb.one_transfer() | {"database": lb.Aries()}, **RECOVERY).require_holds()
 

@@ -34,7 +34,7 @@ DESIGNS = {
         "{follower: previous}).replicate(follower)": "{follower: previous}), ()",
     },
 }
-EACH_DESIGN = [pytest.param(name, marks=[] if name == "sticky votes" else [pytest.mark.release]) for name in DESIGNS]
+EACH_DESIGN = [pytest.param(name, marks=[] if name == "sticky votes" else [pytest.mark.slow]) for name in DESIGNS]
 BUGS = {
     "no election restriction": (store.rivals, {"(self.last.term, self.last.index) > (last_term, last_index)": "False"}),
     "unconfirmed reads": (
@@ -65,7 +65,7 @@ def test_a_correct_design_passes_scenarios_that_change_the_leader(design, monkey
     assert first_failure(edited(DESIGNS[design], monkeypatch), checks) is None
 
 
-@pytest.mark.release
+@pytest.mark.slow
 @pytest.mark.parametrize("design", DESIGNS)
 def test_a_correct_design_passes_the_scenarios_that_are_scripted_message_by_message(design, monkeypatch):
     parts = store._commit_index_below_snapshot, shards._move_reaches_deposed_leader, shards._swap_reaches_deposed_leader

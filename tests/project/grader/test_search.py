@@ -39,7 +39,7 @@ def search_of(step):
 
 
 @pytest.mark.parametrize(
-    "bug", [pytest.param(bug, marks=[] if bug in ADVICE else [pytest.mark.release]) for bug in SUBTLE]
+    "bug", [pytest.param(bug, marks=[] if bug in ADVICE else [pytest.mark.slow]) for bug in SUBTLE]
 )
 def test_the_search_finds_each_subtle_bug_and_shrinks_its_run(bug, monkeypatch):
     failed = first_failure(load_store(source_of(bug), monkeypatch), search_of(SUBTLE[bug][0]))
@@ -48,9 +48,7 @@ def test_the_search_finds_each_subtle_bug_and_shrinks_its_run(bug, monkeypatch):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(
-    "design", ["from_handout", *(pytest.param(name, marks=pytest.mark.release) for name in ("batched", "prevote"))]
-)
+@pytest.mark.parametrize("design", ["from_handout", "batched", "prevote"])
 @pytest.mark.parametrize("step", SETUPS)
 def test_the_first_runs_in_every_setup_accept_a_correct_design(design, step, monkeypatch):
     monkeypatch.setitem(SETUPS, step, [replace(setup, effort=0.6) for setup in SETUPS[step]])

@@ -129,7 +129,7 @@ def compare_on_a_random_view(seed):
     assert views(covering=True) == views(covering=False)
 
 
-@pytest.mark.parametrize("seeds", [range(2), pytest.param(range(2, 40), marks=pytest.mark.release)])
+@pytest.mark.parametrize("seeds", [range(2), pytest.param(range(2, 40), marks=pytest.mark.slow)])
 def test_covering_first_hides_nothing_that_a_claim_can_see(seeds, monkeypatch):
     monkeypatch.setattr("distlib.runtimes.explorer._reachability._diagnose", lambda *_: ())  # it invents states
     for seed in seeds:

@@ -363,7 +363,7 @@ def labelled_steps(naive, state):
 
 
 @pytest.mark.parametrize(
-    "seeds", [range(60), pytest.param(range(60, 500), marks=pytest.mark.release)], ids=["few", "many"]
+    "seeds", [range(60), pytest.param(range(60, 500), marks=pytest.mark.slow)], ids=["few", "many"]
 )
 def test_liveness_agrees_with_a_naive_search_on_random_protocols(seeds):
     outcomes = Counter()

@@ -139,14 +139,14 @@ BUGS = [
         replace(DRIFTING, horizon=35),
         LOSSY,
         id="read lease",
-        marks=pytest.mark.release,
+        marks=pytest.mark.slow,
     ),
     pytest.param(
         lambda repaired: protocols.raft(repaired, heartbeat=(0.1, 0.1)),
         Timing(0.05, (0.01, 0.04), horizon=0.2),
         LOSSY,
         id="raft",
-        marks=pytest.mark.release,
+        marks=pytest.mark.slow,
     ),
 ]
 
@@ -585,12 +585,12 @@ def compare_with_ticks(seed, drifts=(0, 0, 0.5), horizon=8):
     return "compared"
 
 
-@pytest.mark.parametrize("seeds", [range(1), pytest.param(range(1, 100), marks=pytest.mark.release)])
+@pytest.mark.parametrize("seeds", [range(1), pytest.param(range(1, 100), marks=pytest.mark.slow)])
 def test_random_protocols_agree_with_a_brute_force_and_with_the_simulator(seeds):
     assert Counter(map(compare_with_ticks, seeds))["compared"] > len(seeds) / 2
 
 
-@pytest.mark.release
+@pytest.mark.slow
 def test_the_zones_of_the_nodes_own_clocks_exclude_no_real_run(monkeypatch):
     class Refined(search.Search):
         def settle(self):

@@ -35,10 +35,10 @@ def start_method(request, tmp_path_factory, monkeypatch):
         hide_posix(tmp_path_factory.mktemp("site"), monkeypatch)
 
 
-def spawning_marked(mark):
+def with_slow_spawning(test):
     """Mark a test's run without `fork`, which starts a new interpreter for every node and after every crash."""
-    methods = ["fork", pytest.param("spawn", marks=mark)] if _system.can_fork() else ["spawn"]
-    return pytest.mark.parametrize("start_method", methods, indirect=True)
+    methods = ["fork", pytest.param("spawn", marks=pytest.mark.slow)] if _system.can_fork() else ["spawn"]
+    return pytest.mark.parametrize("start_method", methods, indirect=True)(test)
 
 
 @dataclass(frozen=True)
@@ -56,7 +56,7 @@ class Busy(tpc.Coordinator):
         return node, (*effects, Send("coordinator", begin)) if len(node.log) < 100 else effects
 
 
-@spawning_marked(pytest.mark.release)
+@with_slow_spawning
 def test_transfers_stay_atomic_when_every_node_is_killed_repeatedly(start_method):
     nodes = tpc.banks(2, patience=0.03) | {"coordinator": Busy(("p1", "p2"), patience=(0.1, 0.1))}
     del nodes["customer"]
@@ -119,7 +119,7 @@ def test_classes_from_the_cells_of_a_notebook_run_as_processes(start_method):
     subprocess.run([sys.executable, "-c", NOTEBOOK], check=True, timeout=60)
 
 
-@spawning_marked(pytest.mark.slow)
+@with_slow_spawning
 def test_a_handler_that_fails_ends_the_run_and_says_where(start_method):
     with pytest.raises(RuntimeError, match=r"coordinator failed(.|\n)*on_begin(.|\n)*KeyError: 'nobody'"):
         deploy(tpc.banks(2) | {"coordinator": tpc.Coordinator(("p1", "nobody"))})
@@ -136,7 +136,7 @@ class Remembering(Node):
         return replace(self, recovered=saved), (Save((self.name, hash("key"))),)
 
 
-@spawning_marked(pytest.mark.slow)
+@with_slow_spawning
 def test_nodes_have_separate_disks_and_agree_on_hashes(start_method):
     names = ["a", "A", "nul"]  # Windows treats the first two as the same file name, and reserves the third
     faults = [CrashAfterEffect(name, 1, restart_after_seconds=0.1) for name in names]
@@ -215,7 +215,7 @@ POSIX_ONLY = pytest.mark.skipif(os.name != "posix", reason="Windows can't send S
     pytest.param(["Python"], signal.SIGINT, marks=POSIX_ONLY),
     (["Python", "supervisor"], KILL),
 ])  # fmt: skip
-@spawning_marked(pytest.mark.slow)
+@with_slow_spawning
 def test_nothing_is_left_behind(victims, number, tmp_path, start_method):
     environment = os.environ | {"TMPDIR": str(tmp_path)}
     with subprocess.Popen([sys.executable, "-c", ENDLESS], env=environment, stderr=subprocess.DEVNULL) as python:
