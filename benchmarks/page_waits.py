@@ -4,6 +4,9 @@ The reader scrolls to the experiment, reads for a while, edits it for a few seco
 again. We report both waits, the kernel's processor time, and its memory. It needs the built book, Chromium and an idle
 machine.
 
+With ``--every 4 --reading-seconds 0`` on two idle AMD EPYC cores, the median experiment answers in 0.9 s the first
+time, and in 0.8 s afterwards.
+
 Run: ``python -m benchmarks.page_waits [--reading-seconds 15] [--typing-seconds 5] [--every 1]``
 """
 
