@@ -29,7 +29,7 @@ from book.kernel.needs import used as used
 from distlib.browser.cells import MISSING
 from game import in_pages
 from tools import bundle_editor, bundle_pictures
-from tools._programs import npm
+from tools._programs import npm, sphinx
 
 ROOT = Path(__file__).parents[1]
 PACKAGE = {"pyodide@0.29.5": "TkYrUv9m8QmfImADKRmpwZulL48E0uUaBSO+dvRQKyAJc0qh9gu7jn8btyHPh3NZm1r2IH2YrJhIr7Q2B9urAw=="}
@@ -171,6 +171,7 @@ def needed(above: str, code: str) -> str:
 
 
 if __name__ == "__main__":
+    sphinx.collect_garbage_rarely()
     if sys.argv[1] == "--download":
         download()
     else:

@@ -34,7 +34,7 @@ def corrected(html: str, language: str) -> str:
     """Return a page with the replacements made and, if it is in English, with its Chinese words marked as such."""
     for pattern, replacement in REPLACEMENTS.items():
         html = re.sub(pattern, replacement, html)
-    if language != "en":
+    if language != "en" or not re.search(r"[\u3400-\u9fff]", html):
         return html
     return CHINESE_TEXT.sub(lambda text: f'<span lang="zh-CN">{text[0]}</span>' if text["chinese"] else text[0], html)
 

@@ -2,9 +2,17 @@
 
 from __future__ import annotations
 
+import atexit
+import gc
 import sys
 from collections.abc import Sequence
 from importlib import import_module
+
+
+def collect_garbage_rarely() -> None:
+    """Spare a build the scanning of its millions of small objects, most of which live until the process ends."""
+    gc.set_threshold(500_000)
+    atexit.register(gc.freeze)
 
 
 def main(arguments: Sequence[str]) -> None:
@@ -15,4 +23,5 @@ def main(arguments: Sequence[str]) -> None:
 
 
 if __name__ == "__main__":
+    collect_garbage_rarely()
     main(sys.argv[1:])
