@@ -11,12 +11,8 @@ permissions:
   contents: read
 
 jobs:
-  test:
-    strategy:
-      fail-fast: false
-      matrix:
-        os: [ubuntu-latest, macos-latest, windows-latest]
-    runs-on: ${{ matrix.os }}
+  test-linux:
+    runs-on: ubuntu-latest
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@v7
@@ -29,10 +25,27 @@ jobs:
         if: ${{ !cancelled() }}
         run: python make.py maintainer-test
       - name: Run the linters and the type checker
-        if: ${{ !cancelled() && runner.os == 'Linux' }}
+        if: ${{ !cancelled() }}
         run: python make.py check
 
-  # Publishing doesn't wait for the tests, so that a failure on one platform can't hold back a course's site.
+  test:
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [macos-latest, windows-latest]
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-python@v7
+        with:
+          python-version: "3.12"
+      - name: Run the tests and the notebooks with pytest --nbval
+        run: python make.py test
+      - name: Test the pages, the tools, the grader and the promises of earlier releases
+        if: ${{ !cancelled() }}
+        run: python make.py maintainer-test
+
   build:
     if: >-
       (github.event_name == 'push' || github.event_name == 'workflow_dispatch')
@@ -64,8 +77,9 @@ jobs:
         with:
           path: build/site
 
+  # The build runs no notebook, so publishing waits for Linux's tests. The other platforms can't hold back a course's site.
   publish:
-    needs: build
+    needs: [test-linux, build]
     runs-on: ubuntu-latest
     permissions:
       pages: write

@@ -12,6 +12,7 @@ from http.server import SimpleHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 
 import pytest
+import yaml
 from bs4 import BeautifulSoup
 from playwright.sync_api import Browser
 from repository_links import buttons, repository_and_branch
@@ -81,6 +82,13 @@ def test_a_precomputed_board_loads_under_the_documented_policy(visitor: Reader, 
 
 def test_the_site_tells_github_pages_not_to_run_jekyll(book: Path) -> None:
     assert (book / ".nojekyll").is_file()
+
+
+def test_publishing_waits_for_the_tests_on_linux_and_on_no_other_platform() -> None:
+    jobs = yaml.safe_load((ROOT / ".github/workflows/book.yml").read_bytes())["jobs"]
+    awaited = [job for name, job in jobs.items() if name in jobs["publish"]["needs"]]
+    assert "python make.py test" in [step.get("run") for job in awaited for step in job["steps"]]
+    assert {job["runs-on"] for job in awaited} == {"ubuntu-latest"}
 
 
 def links_in(html: str) -> dict[str, str]:
