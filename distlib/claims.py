@@ -40,6 +40,7 @@ notebook keeps running. The book's pages, `make lab` and the downloaded notebook
 
 from __future__ import annotations
 
+import gc
 import math
 import re
 from collections.abc import Iterable, Iterator
@@ -468,6 +469,7 @@ def load_ipython_extension(shell: Any) -> None:
     """Make failed claims print instead of raising, and add an explanation to assertions that have no message."""
     global stops_at_failures
     stops_at_failures = False
+    gc.set_threshold(50_000)  # By default, the collector takes up to a tenth of a simulation's time.
 
     def explain(shell: Any, kind: type, failure: AssertionError, traceback: Any, tb_offset: int | None = None) -> None:
         failure.args = failure.args or (HELD_IN_PRINT,)

@@ -33,6 +33,11 @@ def test_a_failed_claim_is_printed_and_the_notebook_continues(tmp_path: Path) ->
     assert "AssertionError: This held with the book's original parameters" in asserted
 
 
+def test_a_readers_kernel_collects_garbage_rarely(tmp_path: Path) -> None:
+    command = [sys.executable, "-m", "IPython", "--ext=distlib.claims", "-c", "import gc; print(gc.get_threshold())"]
+    assert b"(50000," in subprocess.check_output(command, env=os.environ | {"IPYTHONDIR": str(tmp_path)})
+
+
 WHOLE = {"all or nothing": tpc.all_or_nothing}
 
 

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import ast
-import gc
 import os
 import sys
 from collections.abc import Sequence
@@ -54,7 +53,6 @@ class Printed(StringIO):
 
 def prepare(page: str, language: str) -> None:
     """Set up a new kernel, and import the slow libraries while the reader is still typing."""
-    gc.set_threshold(50_000)  # By default, the collector takes up to a tenth of a simulation's time.
     shell = IPython.get_ipython()
     shell.extension_manager.load_extension("distlib.claims")
     _hooks.PORTABLE_FIGURE.install(lambda html, _: html)  # The page would remove the script that unpacks a drawing.
