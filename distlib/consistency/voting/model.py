@@ -46,6 +46,9 @@ def stale_read_probability(replicas: int, read: int, write: int, wait_ms: float 
     `distlib.planning` computes p(0) by numerical integration; it is 0 if R + W > N. The model assumes that no replica
     fails, no message is lost, disk writes take no time, and reads don't write back.
 
+    This isn't the chapter's `estimate_staleness`, which samples the delays and takes their distribution as its fourth
+    argument.
+
     Source: Bailis and others, "Probabilistically Bounded Staleness for Practical Partial Quorums" (2012).
 
     Parameters

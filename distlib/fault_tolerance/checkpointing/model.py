@@ -28,6 +28,9 @@ def expected_run_time(work: float, interval: float, cost: float, mtbf: float, re
     average, where C is `cost`, M is `mtbf` and R is `restart`. The last segment may be shorter than the others, and it
     also ends with a checkpoint, which saves the result.
 
+    This isn't the chapter's `mean_run_time`, whose last argument is a repair during which nothing fails. Here, a
+    failure can interrupt the restart, so the same arguments give a longer time unless the last one is 0.
+
     Parameters
     ----------
     work : float
