@@ -10,9 +10,9 @@ CHAPTER = "caching/chord"
 
 
 def test_a_larger_ring_answers_fewer_lookups():
-    outcome = experiment(CHAPTER, bits=12)
-    assert outcome.agrees
-    assert outcome["answers"].mean() / outcome["lookups"] < 0.57
+    usual, larger = experiment(CHAPTER), experiment(CHAPTER, bits=12)
+    assert larger.agrees
+    assert larger["answers"].mean() < usual["answers"].mean()
 
 
 @pytest.mark.parametrize("name", ["lookup", "all-lookups"], ids=["explore", "stress"])
