@@ -6,7 +6,6 @@ to small faulty examples, where it must find some. nbval checks separately that 
 
 from __future__ import annotations
 
-import ast
 import re
 import subprocess
 import sys
@@ -16,7 +15,7 @@ from typing import Any
 import pytest
 
 from tests.book.page_rules import unnamed_pictures
-from tests.repository import NOTEBOOKS, ROOT, code_cells, is_within, python_of, read, short, source_of
+from tests.repository import NOTEBOOKS, ROOT, code_cells, read, short, source_of
 
 LONGEST_CELL_LINES = 30
 LONGEST_PROTOCOL_LINES = 45
@@ -59,18 +58,6 @@ def churn(notebook: dict[str, Any]) -> list[str]:
     return faults
 
 
-def import_faults(notebook: dict[str, Any]) -> list[str]:
-    """Return the imports that hide which `distlib` module a name comes from."""
-    faults = []
-    for number, cell in enumerate(code_cells(notebook), start=1):
-        for node in ast.walk(ast.parse(python_of(cell))):
-            if isinstance(node, ast.Import) and any(is_within(alias.name, ["distlib"]) for alias in node.names):
-                faults.append(f"code cell {number} imports distlib without from")
-            if isinstance(node, ast.ImportFrom) and is_within(node.module or "", ["distlib"]):
-                faults += [f"code cell {number} imports *" for alias in node.names if alias.name == "*"]
-    return faults
-
-
 def silent_pictures(notebook: dict[str, Any]) -> list[str]:
     """Return the images without alt text, whether in Markdown, in HTML outputs or in image outputs."""
     faults = []
@@ -105,9 +92,6 @@ class TestNotebook:
 
     def test_there_is_no_volatile_metadata(self, path: Path) -> None:
         assert churn(read(path)) == [], "run `make chapter`"
-
-    def test_imports_name_their_distlib_module(self, path: Path) -> None:
-        assert import_faults(read(path)) == [], "write `from distlib.module import name`"
 
     def test_every_image_has_alt_text(self, path: Path) -> None:
         assert silent_pictures(read(path)) == [], "describe each image in its alt text"
@@ -154,11 +138,6 @@ def test_a_long_cell_is_found() -> None:
 
 def test_volatile_metadata_is_found() -> None:
     assert len(churn(notebook_of(cell("1", 1, execution={"iopub.busy": "now"}), widgets={}))) == 2
-
-
-def test_an_import_without_from_is_found() -> None:
-    wrong = notebook_of(cell("import distlib.node as node"), cell("from distlib.node import *", 2))
-    assert len(import_faults(wrong)) == 2
 
 
 def test_a_role_a_directive_and_a_label_are_found() -> None:

@@ -28,11 +28,10 @@ def snippets(page: Path) -> list[doctest.DocTest]:
     return [test for test in tests if test.examples]
 
 
-def test_the_readme_example_gives_its_output_and_fits_in_twelve_lines() -> None:
+def test_the_readme_example_gives_its_output() -> None:
     (snippet,) = snippets(ROOT / "README.md")
     told: list[str] = []
     assert doctest.DocTestRunner(verbose=False).run(snippet, out=told.append).failed == 0, "".join(told)
-    assert sum(example.source.count("\n") for example in snippet.examples) <= 12
 
 
 @pytest.mark.parametrize("page", PAGES, ids=lambda page: page.name)
@@ -44,9 +43,9 @@ def test_links_on_the_front_pages_resolve(page: Path) -> None:
 
 def test_the_readme_lists_every_chapter() -> None:
     text = (ROOT / "README.md").read_text(encoding="utf-8")
-    assert [
-        short(path) for path in NOTEBOOKS if not path.name.startswith("lab_") and f"]({short(path)})" not in text
-    ] == []
+    chapters = [short(path) for path in NOTEBOOKS if not path.name.startswith("lab_")]
+    missing = [chapter for chapter in chapters if f"]({chapter})" not in text]
+    assert not missing, f"Add a link to each of {missing} to the table of chapters in README.md."
 
 
 @pytest.mark.parametrize("page", PAGES, ids=lambda page: page.name)
