@@ -25,9 +25,11 @@ def next_bets(page: str) -> list[str]:
 
 @pytest.mark.parametrize(("chapter", "following"), list(pairwise(CHAPTERS)))
 def test_the_next_bet_leads_to_the_following_chapter(chapter: str, following: str) -> None:
-    assert next_bets(chapter) == [following], "the first link in **The next bet** must lead to the next chapter"
+    assert next_bets(chapter) == [following], (
+        f"End {chapter} with one paragraph that begins **The next bet**, and whose first link leads to {following}."
+    )
 
 
 @pytest.mark.parametrize("lab", LABS)
 def test_a_lab_passes_on_the_bet_of_the_chapter_before_it(lab: str) -> None:
-    assert next_bets(lab) == next_bets(PAGES[PAGES.index(lab) - 1])
+    assert next_bets(lab) == next_bets(PAGES[PAGES.index(lab) - 1]), "copy **The next bet** from the page before"

@@ -28,8 +28,9 @@ def cells_of(page, tag=None):
 @pytest.mark.parametrize("page", CHAPTERS)
 def test_a_chapter_shows_its_model_and_its_experiment(page):
     for tag in ("model", "experiment"):
-        assert cells_of(page, tag), f"no cell is tagged `{tag}`"
-        assert not [cell["id"] for cell in cells_of(page, tag) if "hide-input" in cell["metadata"]["tags"]]
+        assert cells_of(page, tag), f"Add a cell with the tag `{tag}`, as docs/writing_a_chapter.md describes."
+        folded = [cell["id"] for cell in cells_of(page, tag) if "hide-input" in cell["metadata"]["tags"]]
+        assert not folded, f"Readers must see the {tag}. Remove the tag `hide-input` from the cells {folded}."
 
 
 def disagreements(cells):
@@ -44,7 +45,7 @@ def disagreements(cells):
         if "model" in cell["metadata"].get("tags", ()):
             exec(python_of(cell), names)
             if not cell["metadata"].get("agrees"):
-                found.append("a model cell is compared with nothing: give it the metadata `agrees`")
+                found.append('A model cell is compared with nothing. Add metadata such as "agrees": {"f(2)": "0.25"}.')
             within = cell["metadata"].get("within", 1e-6)
             for call, reference in cell["metadata"].get("agrees", {}).items():
                 result, expected = eval(call, names), eval(reference, names)

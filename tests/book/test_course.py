@@ -53,17 +53,23 @@ def words_in(chapters):
 
 
 def test_every_teaching_chapter_is_either_in_the_core_or_an_elective():
-    assert sorted(CORE + ELECTIVES) == sorted(name_of(path) for path in TEACHING_CHAPTERS)
+    assert sorted(CORE + ELECTIVES) == sorted(name_of(path) for path in TEACHING_CHAPTERS), (
+        "List each chapter exactly once in book/teaching.md, either in a week or in the table of electives."
+    )
 
 
 def test_the_core_is_about_half_of_the_book():
-    assert 0.45 < words_in(CORE) / words_in(CORE + ELECTIVES) < 0.55
+    assert 0.45 < words_in(CORE) / words_in(CORE + ELECTIVES) < 0.55, (
+        "Move a chapter between the weeks and the electives in book/teaching.md."
+    )
 
 
 @pytest.mark.parametrize("week", WEEKS, ids=" and ".join)
 def test_a_week_has_as_many_words_as_the_plan_says(week):
     fewest, most = re.search(r"between ([\d,]+) and ([\d,]+) words", PLAN).groups()
-    assert int(fewest.replace(",", "")) <= words_in(week) <= int(most.replace(",", ""))
+    assert int(fewest.replace(",", "")) <= words_in(week) <= int(most.replace(",", "")), (
+        "Move a chapter to another week in book/teaching.md, or correct the range of words that it states."
+    )
 
 
 @pytest.mark.parametrize("chapter", CORE)
@@ -72,4 +78,6 @@ def test_a_core_chapter_links_back_only_to_chapters_that_the_course_has_covered(
     files = {posixpath.join(posixpath.dirname(chapter), file) for _, file, _ in LINK.findall(text)}
     targets = {posixpath.normpath(file).removesuffix(".ipynb") for file in files}
     earlier = targets & {*ORDER[: ORDER.index(chapter)]} & {*CORE, *ELECTIVES}
-    assert {(chapter, target) for target in earlier - {*CORE[: CORE.index(chapter)]}} <= ASIDES
+    assert {(chapter, target) for target in earlier - {*CORE[: CORE.index(chapter)]}} <= ASIDES, (
+        "Teach the linked chapter earlier in book/teaching.md, or explain what the link borrows and add it to ASIDES."
+    )
