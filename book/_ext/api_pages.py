@@ -9,6 +9,8 @@ away the results of bets.
 
 from __future__ import annotations
 
+import atexit
+import gc
 import inspect
 import sys
 from collections.abc import Iterator, Mapping
@@ -254,6 +256,9 @@ def resolve_reference(
 
 def setup(app: Sphinx) -> dict[str, Any]:
     """Register the extension with Sphinx."""
+    # The entries are a great many small objects. At Python's default threshold, scanning them takes a fifth of a build.
+    gc.set_threshold(500_000)
+    atexit.register(gc.freeze)  # Likewise, there is no need to scan them when the process ends.
     app.add_directive("api", Api)
     app.add_directive("api-commands", ApiCommands)
     app.connect("autodoc-process-signature", shorten_signature)
