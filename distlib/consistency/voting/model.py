@@ -34,7 +34,10 @@ def minutes_down(replicas: int, answers: int, up: float, together: float = 0) ->
 
 @domain(replicas=range(1, 13), wait_ms=(0, math.inf), delay_ms=(ABOVE_ZERO, FINITE))
 def stale_read_probability(replicas: int, read: int, write: int, wait_ms: float = 0, delay_ms: float = 1) -> float:
-    """Return the probability that a read misses a write that was acknowledged `wait_ms` before the read started.
+    """Return a stale read's probability. Unlike in the chapter's `estimate_staleness`, delays must be exponential.
+
+    The read starts `wait_ms` after a write was acknowledged. The chapter's function takes the delays' distribution in
+    that argument's place.
 
     Requests go to all N replicas, and complete after the first R or W replies. The read is stale if none of the R
     replicas that answer it first had received the write when the read request arrived. Message delays are independent
@@ -45,9 +48,6 @@ def stale_read_probability(replicas: int, read: int, write: int, wait_ms: float 
 
     `distlib.planning` computes p(0) by numerical integration; it is 0 if R + W > N. The model assumes that no replica
     fails, no message is lost, disk writes take no time, and reads don't write back.
-
-    This isn't the chapter's `estimate_staleness`, which samples the delays and takes their distribution as its fourth
-    argument.
 
     Source: Bailis and others, "Probabilistically Bounded Staleness for Practical Partial Quorums" (2012).
 

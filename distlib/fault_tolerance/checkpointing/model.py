@@ -22,14 +22,14 @@ _NON_NEGATIVE: Final = (0, FINITE)
 
 @domain(work=_NON_NEGATIVE, interval=_POSITIVE, cost=_NON_NEGATIVE, mtbf=_POSITIVE, restart=_NON_NEGATIVE)
 def expected_run_time(work: float, interval: float, cost: float, mtbf: float, restart: float = 0) -> float:
-    """Return the expected time to complete a job that takes a checkpoint after every `interval` of work.
+    """Return a checkpointed job's expected run time. Unlike in the chapter's `mean_run_time`, a restart can fail.
 
     With Poisson failures, a segment of work t and its checkpoint take ``M exp(R / M) (exp((t + C) / M) - 1)`` on
     average, where C is `cost`, M is `mtbf` and R is `restart`. The last segment may be shorter than the others, and it
     also ends with a checkpoint, which saves the result.
 
-    This isn't the chapter's `mean_run_time`, whose last argument is a repair during which nothing fails. Here, a
-    failure can interrupt the restart, so the same arguments give a longer time unless the last one is 0.
+    The last argument of the chapter's function is a repair during which nothing fails, so the two agree only when that
+    argument is 0.
 
     Parameters
     ----------
