@@ -257,7 +257,7 @@ def resolve_reference(
 def setup(app: Sphinx) -> dict[str, Any]:
     """Register the extension with Sphinx."""
     # The entries are a great many small objects. At Python's default threshold, scanning them takes a fifth of a build.
-    gc.set_threshold(100_000)
+    gc.set_threshold(500_000)
     atexit.register(gc.freeze)  # Likewise, there is no need to scan them when the process ends.
     app.add_directive("api", Api)
     app.add_directive("api-commands", ApiCommands)
