@@ -13,8 +13,8 @@ whose new outputs are equivalent to the old ones keeps the old ones (see `tools.
 few numbers differently. With `--check`, the command reports which cells would change and writes nothing.
 
 A chapter of the book is then compared with its last commit. Numbers that have left the outputs but remain in the prose
-are listed, and so are the faults of the chapter's slides. A heading or claim that was only renamed or moved gets a
-redirect in `book/old_anchors.json`. For any other lost heading, the command asks you to name the target:
+are listed. A heading or claim that was only renamed or moved gets a redirect in `book/old_anchors.json`. For any other
+lost heading, the command asks you to name the target:
 
     python -m tools.chapter consistency/voting --redirect recap=summary --redirect flp=chapters/trends#limits
 """
@@ -45,8 +45,6 @@ from distlib.figures._folding import TAG
 from tools._chapter.redirects import Redirects, write_redirects
 from tools._chapter.stale_numbers import stale_numbers
 from tools._lab.folded_outputs import fold_output
-from tools._slides.review import faults
-from tools._slides.selection import read_deck
 from tools.outputs import WIDGET_VIEW, difference, is_folded
 from tools.stored_figures import stored
 
@@ -275,7 +273,7 @@ def process(path: Path, *, check: bool, timeout_seconds: int, tell: Tell, named:
     if not path.resolve().is_relative_to(CHAPTERS):
         return True
     earlier = load(_committed(path) or old)
-    for note in [*stale_numbers(earlier, notebook), *faults(read_deck(notebook))]:
+    for note in stale_numbers(earlier, notebook):
         tell(f"note: {note}")
     redirects = write_redirects(CHAPTERS.parent, path.resolve(), earlier, named)
     _report(redirects, tell)

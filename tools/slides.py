@@ -1,9 +1,10 @@
 """Make a chapter's slides from its built page: ``python -m tools.slides caching/distribution``.
 
-With ``--text``, print them straight from the notebook, with word counts, entries that no longer match, and terms used
-before their definition in italics.
+The slides show the chapter's headings and figures, and its text becomes notes. With ``--text``, print them straight
+from the notebook.
 
-A cell's metadata lists what it puts on slides. Everything else becomes notes::
+To choose for yourself, list what each cell should show in its metadata. Once any cell has a list, the slides show only
+what is listed::
 
     "slides": ["---", "An online shop", "When the eleventh ... What percentage"]
 
@@ -14,8 +15,7 @@ A cell's metadata lists what it puts on slides. Everything else becomes notes::
   ``source(...)`` listings count as figures.
 - ``"---"`` starts a new slide, as does every heading except *Your turn*. Otherwise the slide continues, across cells.
 
-Aim for 25 slides, each with at most 80 words and one figure. Put a bet's result on a new slide. The Chinese slides
-follow the same choice. Labs have no slides, and the cells in the fold *What was checked* need none.
+A cell's slide type in Jupyter overrules its list. The Chinese slides follow the same choice.
 """
 
 from __future__ import annotations
@@ -26,14 +26,14 @@ import json
 import sys
 from collections.abc import Iterator
 from html import escape
-from itertools import groupby
+from itertools import groupby, pairwise
 from pathlib import Path
 from typing import Any
 
 from bs4 import Tag
 
 from distlib._console import tolerate_any_encoding
-from tools._slides.review import as_text, faults
+from tools._slides.review import as_text
 from tools._slides.selection import (
     HEADINGS,
     ONLY_ON_SCREEN,
@@ -49,6 +49,7 @@ from tools.site._built_pages import parse, read_page, remove_sample_bets, resour
 
 ROOT = Path(__file__).parents[1]
 PAGES = ROOT / "build" / "_build" / "html" / "chapters"
+LECTURES = ROOT / "book" / "lectures"
 CONTROLS = "a.headerlink, a.has-moved, :not(span).d-print-none, .live, .replay, form.bet"
 WRAPPERS = "section, .bet-result, .bet-setup, details.checks"
 PARTS = {"code": ".cell_input", "printed": ".output.stream", "claims": ".output.text_plain", "figure": ".text_html"}
@@ -71,14 +72,17 @@ def main() -> None:
     name = Path(arguments.chapter).as_posix().removeprefix("chapters/").removesuffix(".ipynb")
     if not (ROOT / "chapters" / f"{name}.ipynb").exists():
         parser.error(f"there is no chapters/{name}.ipynb")
+    if (LECTURES / f"{Path(name).name}.ipynb").exists():
+        command = f"python -m tools.lectures {Path(name).name}"
+        print(f"This chapter also has a written lecture. Build it with `{command}`.", file=sys.stderr)
     deck = read_deck(read_notebook(name))
     if arguments.text:
         print(as_text(deck), flush=True)
-        sys.exit("\n".join(faults(deck)) or None)
+        sys.exit("\n".join(deck.faults) or None)
     if not (PAGES / f"{name}.html").exists():
         parser.error(f"{PAGES / name}.html doesn't exist. Build the book with `make book`")
     try:
-        print(write_deck(PAGES, name), *faults(deck), sep="\n")
+        print(write_deck(PAGES, name), *deck.faults, sep="\n")
     except StalePageError as error:
         sys.exit(str(error))
 
@@ -169,7 +173,9 @@ def _notes(deck: Deck, elements: list[Tag]) -> list[str]:
     """Return each slide's notes: the blocks up to the next slide, except those that a slide shows whole."""
     shown = {piece for slide in deck.slides for piece in slide.pieces}
     headings = {slide.heading for slide in deck.slides}
-    starts = [slide.pieces[0].block if slide.pieces else 0 for slide in deck.slides]
+    starts = [0]
+    for previous, slide in pairwise(deck.slides):
+        starts.append(slide.pieces[0].block if slide.heading == previous.heading else slide.heading)
     notes = [""] * len(deck.slides)
     for position, block in enumerate(deck.blocks):
         content = [piece for piece in block.pieces if piece.part != "code"] or block.pieces

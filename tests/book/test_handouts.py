@@ -33,7 +33,7 @@ def test_slides_are_styled_and_do_not_overflow(browser: Browser, folder: Path) -
     page.goto(path.as_uri())
     page.wait_for_selector(".is-fitted", timeout=120_000)
     assert "Figtree" in page.locator(".slide h2").first.evaluate("element => getComputedStyle(element).fontFamily")
-    assert page.locator(".slide mjx-container").count() == page.locator(".slide .math").count() > 0
+    assert page.locator(".frame mjx-container").count() == page.locator(".frame .math").count() > 0
     filled = page.locator(".content").evaluate_all(
         "all => all.map(one => one.getBoundingClientRect().height / one.parentNode.getBoundingClientRect().height)"
     )

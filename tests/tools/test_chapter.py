@@ -12,7 +12,6 @@ import nbformat
 import pytest
 
 from distlib.figures._folding import folded
-from tools._chapter.redirects import Redirects
 from tools.chapter import ChapterError, canonical, find, load, main, notes
 
 
@@ -248,12 +247,3 @@ def test_an_unknown_chapter_is_a_usage_error(run: Run) -> None:
     exit_code, _, errors = run("no/such/chapter")
     assert exit_code == 2
     assert "there is no chapter 'no/such/chapter'" in errors
-
-
-def test_a_slide_whose_sentence_was_reworded_is_reported(tmp_path: Path, run: Run, monkeypatch) -> None:
-    monkeypatch.setattr("tools.chapter.CHAPTERS", tmp_path)
-    monkeypatch.setattr("tools.chapter.run", lambda *_: None)
-    monkeypatch.setattr("tools.chapter.write_redirects", lambda *_: Redirects({}, [], [], []))
-    text = {"cell_type": "markdown", "source": "# Locks\n\nA lease expires.", "metadata": {"slides": ["A lock"]}}
-    (tmp_path / "locks.ipynb").write_text(text_of(text), encoding="utf-8")
-    assert "nothing begins with 'A lock'. Update the cell's metadata `slides`" in run(tmp_path / "locks.ipynb")[1]

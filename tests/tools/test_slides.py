@@ -1,12 +1,11 @@
-"""Slides show what a notebook's metadata chooses, in both editions, with the rest as notes."""
+"""Slides show a chapter's headings and figures, or what a teacher lists, in both editions, with the rest as notes."""
 
 import pytest
 from bs4 import BeautifulSoup
 
-from tools._slides.review import as_text, faults
+from tools._slides.review import as_text
 from tools._slides.selection import MARKDOWN, read_deck
-from tools.site.__main__ import lectures
-from tools.slides import StalePageError, read_notebook, slides
+from tools.slides import StalePageError, main, slides
 
 TEXT = """## Two ask
 
@@ -42,11 +41,48 @@ def built(body, *cells):
     return BeautifulSoup(slides(f"<article><h1>Locks</h1>{body}</article>", notebook(*cells)), "html.parser")
 
 
-@pytest.mark.parametrize("chapter", [name for name in lectures() if "/lab_" not in name])
-def test_a_chapters_choice_matches_its_text_and_defines_its_terms(chapter):
-    deck = read_deck(read_notebook(chapter))
-    assert not faults(deck), "\n".join(faults(deck))
-    assert len(deck.slides) > 1, "choose the slides in the cells' metadata, as tools/slides.py describes"
+def unlisted(source, **metadata):
+    return {"cell_type": "markdown", "source": source, "metadata": metadata}
+
+
+def outline(*cells):
+    deck = read_deck({"cells": [unlisted("# Locks"), *cells]})
+    return [[piece.text for piece in deck.blocks[slide.heading].pieces + slide.pieces] for slide in deck.slides[1:]]
+
+
+def figures(*captions):
+    shown = ["<div>a listing</div>", *(f"<figure><figcaption>{text}</figcaption></figure>" for text in captions)]
+    outputs = [{"data": {"text/html": html}} for html in shown]
+    return {"cell_type": "code", "source": "draw()", "metadata": {}, "outputs": outputs}
+
+
+def test_without_lists_a_deck_has_the_headings_and_figures_but_no_exercises_or_checks():
+    story = unlisted("## Ask\n\nWhy?\n\n## Wait"), figures("one", "two")
+    rest = unlisted("## Exercises"), figures("a solution"), unlisted("## What was checked"), figures("a check")
+    assert outline(*story, *rest) == [["Ask"], ["Wait", "one"], ["Wait", "two"]]
+
+
+def test_a_list_replaces_the_headings_and_figures_whereas_a_slide_type_changes_one_cell():
+    story = unlisted("## Ask"), figures("one")
+    assert outline(*story, markdown("Why?", "Why")) == [["Ask", "Why?"]]
+    assert outline(*story, unlisted("Why?", slideshow={"slide_type": "slide"})) == [["Ask", "one"], ["Ask", "Why?"]]
+
+
+def test_a_heading_has_its_own_section_as_notes():
+    text = "# Locks\n\nFirst.\n\n## Ask\n\nSecond.\n\n## Wait\n\nThird."
+    made = slides(f"<article>{MARKDOWN.render(text)}</article>", {"cells": [unlisted(text)]})
+    assert [notes.text for notes in BeautifulSoup(made, "html.parser")("aside")] == ["First.", "Second.", "Third."]
+
+
+@pytest.mark.parametrize("name", ["paxos", "crdts"])
+def test_the_command_names_a_chapters_lecture_if_it_has_one(name, tmp_path, monkeypatch, capsys):
+    (tmp_path / "paxos.ipynb").touch()
+    monkeypatch.setattr("tools.slides.LECTURES", tmp_path)
+    monkeypatch.setattr("sys.argv", ["slides", f"consistency/{name}", "--text"])
+    with pytest.raises(SystemExit) as stopped:
+        main()
+    assert not stopped.value.code
+    assert (f"tools.lectures {name}" in capsys.readouterr().err) == (name == "paxos")
 
 
 @pytest.mark.parametrize(
@@ -65,16 +101,7 @@ def test_an_entry_selects_by_opening_words(chosen, expected):
 @pytest.mark.parametrize("entry", ["A mutex", "A", "Really ... A lock", "", 3])
 def test_an_entry_that_selects_nothing_or_two_things_is_reported(entry):
     deck = read_deck(notebook(markdown(TEXT, entry)))
-    assert (len(faults(deck)), len(deck.slides)) == (1, 1)
-
-
-def test_a_term_needs_its_definition_on_the_same_slide_or_an_earlier_one():
-    def faults_of(*chosen):
-        return faults(read_deck(notebook(markdown(TEXT, *chosen))))
-
-    assert "'timed lock'" in faults_of("Enter")[0]
-    assert faults_of("Enter", "---", "We call")
-    assert not faults_of("We call", "---", "Enter")
+    assert (len(deck.faults), len(deck.slides)) == (1, 1)
 
 
 def test_the_text_counts_each_slides_words():

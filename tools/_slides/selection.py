@@ -1,4 +1,4 @@
-"""Read the author's choice of slides from a notebook's metadata, which `tools.slides` describes.
+"""Choose a chapter's slides: its headings and figures, or what a teacher has listed in its cells' metadata.
 
 A chapter is a sequence of blocks: headings, paragraphs, lists, code cells and so on. A block consists of pieces, which
 are the smallest things that a slide can show. The metadata quotes English text, but it resolves to positions, which are
@@ -18,6 +18,7 @@ from bs4 import Tag
 from markdown_it import MarkdownIt
 from mdit_py_plugins.dollarmath import dollarmath_plugin
 
+from book.checks import TITLE as CHECKS_TITLE
 from book.checks import folded_cells
 from tools.site._built_pages import SAMPLE_BET, parse
 
@@ -72,10 +73,14 @@ class Deck:
 
 
 def read_deck(notebook: dict[str, Any]) -> Deck:
-    """Return the slides that a notebook's metadata asks for. The first is the title slide."""
+    """Return the slides that a notebook lists, or else its headings and figures. The first is the title slide."""
     deck = Deck(read_blocks(notebook["cells"]), [Slide(0)], [])
+    has_lists = any("slides" in cell["metadata"] for cell in notebook["cells"])
     is_full = False
     for number, cell in enumerate(notebook["cells"]):
+        if not has_lists and _slide_type(cell) not in SLIDE_TYPES:
+            _add_outline(deck, number, cell)
+            continue
         pieces = [piece for block in deck.blocks if block.cell == number for piece in block.pieces]
         entries = SLIDE_TYPES.get(_slide_type(cell), cell["metadata"].get("slides", []))
         for entry in entries if isinstance(entries, list) else [entries]:
@@ -94,6 +99,27 @@ def read_deck(notebook: dict[str, Any]) -> Deck:
                 deck.slides[-1].pieces.append(piece)
                 is_full = False
     return deck
+
+
+def _add_outline(deck: Deck, number: int, cell: dict[str, Any]) -> None:
+    """Add a slide for each heading and figure of a cell. A section's first figure shares its heading's slide."""
+    for position, block in enumerate(deck.blocks):
+        if block.cell != number or not block.is_in_notes or position == 0:
+            continue
+        if position == block.heading and f"## {block.pieces[0].text}" != CHECKS_TITLE:
+            deck.slides.append(Slide(position))
+        for figure in _figures(block, cell):
+            if len(deck.slides) == 1 or deck.slides[-1] != Slide(block.heading):
+                deck.slides.append(Slide(block.heading))
+            deck.slides[-1].pieces.append(figure)
+
+
+def _figures(block: Block, cell: dict[str, Any]) -> list[Piece]:
+    """Return a cell's drawings and tables, without the listings of code that a list also calls figures."""
+    pieces = [piece for piece in block.pieces if piece.part.startswith("figure")]
+    shown = [output.get("data", {}) for output in cell.get("outputs", [])]
+    markup = ["".join(data["text/html"]) for data in shown if "text/html" in data]
+    return [piece for piece, html in zip(pieces, markup, strict=True) if html.startswith("<figure")]
 
 
 def _slide_type(cell: dict[str, Any]) -> str:
