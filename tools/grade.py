@@ -5,7 +5,7 @@ in Classroom 50's format, and any other in Gradescope's. The script needs only P
 same directory. If `rsvg-convert` is installed, the Gradescope report also includes a diagram of each counterexample.
 
 All checks share one time budget, and the output file is replaced after each check. With `--user NAME`, a grader that
-runs as root runs the student's code as that user.
+runs as root runs the student's code as that user. With `--steps 1 2`, only those steps are graded.
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ import subprocess
 import sys
 import time
 from base64 import b64encode
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from datetime import UTC, datetime
 from html import escape
 from importlib import import_module
@@ -29,7 +29,7 @@ from typing import Any, TypeAlias
 
 from distlib.project.grader._limits import USER_VARIABLE
 from distlib.project.grader._results_file import BUDGET_SECONDS, write_results
-from distlib.project.grader.scoring import Result, first_failed
+from distlib.project.grader.scoring import Check, Project, Result, first_failed
 from distlib.project.grader.student_process import NOT_JUDGED
 
 Results: TypeAlias = list[tuple[int, Result]]
@@ -62,31 +62,59 @@ for path in (results, os.path.dirname(results), os.path.dirname(package), *insid
 """A program that switches users as the student's process does, and fails if that user has too little or much access."""
 
 
+class _PartialProject(Project):
+    """A project in which the steps that weren't set have no checks, so that the others keep their numbers."""
+
+    def _summary(self, results: Results, only: int | None) -> str:
+        points, most = sum(result.points for _, result in results), sum(result.most for _, result in results)
+        return f"{points} of {most} points. Only this assignment's steps were checked."
+
+
+def load_project(name: str, steps: Sequence[int] = ()) -> Project:
+    """Return a project with the checks of the given steps, or by default with all of its checks."""
+    project: Project = import_module(f"distlib.project.{name}").PROJECT
+    if not steps:
+        return project
+    if not all(1 <= step <= len(project.steps) for step in steps):
+        raise ValueError(f"`steps` must be in [1, {len(project.steps)}], got {list(steps)}")
+    chosen: dict[str, tuple[Check, ...]] = {}
+    for number, (title, checks) in enumerate(project.steps.items(), 1):
+        chosen |= {title: checks} if number in steps else {f"{title} (not in this assignment)": ()}
+    return _PartialProject(project.messages, project.skeleton, chosen)
+
+
 def judge(
     name: str,
     folder: Path,
     seconds: float = math.inf,
     report: Callable[[Results], None] = lambda results: None,
+    steps: Sequence[int] = (),
 ) -> Results:
-    """Run every check of the project `name` on the file `my_<name>.py` in `folder`, and return the results."""
-    project = import_module(f"distlib.project.{name}").PROJECT
+    """Run the checks of the project `name` on the file `my_<name>.py` in `folder`, and return the results."""
+    project = load_project(name, steps)
     path = folder / f"my_{name}.py"
     if path.exists():
         results: Results = project.judge(path, to_the_end=True, seconds=seconds, report=report)
         return results
     there = ", ".join(sorted(each.name for each in folder.glob("*.py"))) or "none"
     missing = f"Your submission must contain a file named {path.name}. Python files found: {there}."
-    return no_points(name, "the submission contains the required file", missing)
+    return no_points(name, "the submission contains the required file", missing, steps)
 
 
-def no_points(name: str, title: str, reason: str) -> Results:
+def no_points(name: str, title: str, reason: str, steps: Sequence[int] = ()) -> Results:
     """Return a single result that stands for all the checks of a project, none of which could run."""
-    project = import_module(f"distlib.project.{name}").PROJECT
-    return [(1, Result(title, 0, sum(check.points for checks in project.steps.values() for check in checks), reason))]
+    most = sum(check.points for checks in load_project(name, steps).steps.values() for check in checks)
+    return [(min(steps, default=1), Result(title, 0, most, reason))]
 
 
 def judge_as(
-    user: str, name: str, folder: Path, target: Path, seconds: float, report: Callable[[Results], None]
+    user: str,
+    name: str,
+    folder: Path,
+    target: Path,
+    seconds: float,
+    report: Callable[[Results], None],
+    steps: Sequence[int] = (),
 ) -> Results:
     """Grade a readable copy of the submission as `user`. If that user is unsuitable, run none of the student's code."""
     os.environ[USER_VARIABLE] = user
@@ -99,7 +127,7 @@ def judge_as(
             command = [sys.executable, "-c", TRIAL, str(copy), str(target.resolve())]
             trial = subprocess.run(command, capture_output=True, encoding="utf-8", errors="replace", check=False)
             if not trial.returncode:
-                return judge(name, copy.parent, seconds, report)
+                return judge(name, copy.parent, seconds, report, steps)
     finally:
         del os.environ[USER_VARIABLE]
     cause = trial.stderr.strip().rpartition("\n")[2]
@@ -108,7 +136,7 @@ def judge_as(
         "submission, so please tell your instructor."
     )
     print(reason)
-    return no_points(name, "the autograder is set up correctly", reason)
+    return no_points(name, "the autograder is set up correctly", reason, steps)
 
 
 def for_gradescope(results: Results, drawing_seconds: float = DRAWING_SECONDS) -> dict[str, Any]:
@@ -168,7 +196,14 @@ def plain(svg: str) -> str:
     return re.sub(r"var\((--d-\w+)\)", lambda name: colours[name[1]], svg)
 
 
-def main(name: str, folder: str, target: str, seconds: float = BUDGET_SECONDS, user: str | None = None) -> None:
+def main(
+    name: str,
+    folder: str,
+    target: str,
+    seconds: float = BUDGET_SECONDS,
+    user: str | None = None,
+    steps: Sequence[int] = (),
+) -> None:
     """Grade a submission and write the results to `target`, whose file name selects the format."""
     output, submission = Path(target), Path(folder, f"my_{name}.py")
     is_classroom = output.name == "result.json"
@@ -179,15 +214,15 @@ def main(name: str, folder: str, target: str, seconds: float = BUDGET_SECONDS, u
         write_results(output, record, is_final=False)
 
     if user and is_root and submission.is_file():
-        results = judge_as(user, name, submission.parent, output, seconds, report)
+        results = judge_as(user, name, submission.parent, output, seconds, report, steps)
     else:
         if submission.exists():
             print(SAME_USER, end="\n\n")
-        results = judge(name, submission.parent, seconds, report)
+        results = judge(name, submission.parent, seconds, report, steps)
     record = for_classroom_50(results) if is_classroom else for_gradescope(results)
     failed = first_failed(results)
     if not (failed or is_classroom):  # Gradescope hides the grader's standard output from students
-        record["output"] = import_module(f"distlib.project.{name}").PROJECT._summary(results, only=None)
+        record["output"] = load_project(name, steps)._summary(results, only=None)
     write_results(output, record)
     if picture := is_classroom and failed and failed.picture():
         picture.save(submission.with_suffix(".html"))
@@ -200,4 +235,5 @@ if __name__ == "__main__":
     parser.add_argument("target", help="the file for the results")
     parser.add_argument("--seconds", type=float, default=BUDGET_SECONDS, help="the time for all checks together")
     parser.add_argument("--user", help="the unprivileged user who runs the student's code, if the grader is root")
+    parser.add_argument("--steps", type=int, nargs="+", default=(), help="the steps to grade, by default all")
     main(**vars(parser.parse_args()))
