@@ -1,10 +1,11 @@
-"""Generate the materials for a course in `build/teaching`: ``python -m tools.teach --seed 7``.
+"""Generate the materials for a course in `build/teaching`: ``python -m tools.teach --seed SECRET``.
 
 Each project gets an autograder directory and a zip archive of it. Gradescope takes the archive, Classroom 50 takes the
 directory's contents as the files of an assignment, and any other platform can run pytest in the directory.
 
 Each chapter gets a question sheet and an answer sheet. They contain questions that depend on the seed, and
-a "ten servers" exam if `distlib.project.exam` defines one for that chapter.
+a "ten servers" exam if `distlib.project.exam` defines one for that chapter. Where releases up to 0.13.0 made a
+different sheet from the same seed, that sheet and its key are written to `edition_1`.
 """
 
 from __future__ import annotations
@@ -12,7 +13,8 @@ from __future__ import annotations
 import argparse
 import json
 import re
-from collections.abc import Iterator
+import sys
+from collections.abc import Iterator, Sequence
 from importlib import import_module
 from pathlib import Path
 from shutil import copy, copytree, ignore_patterns, make_archive, rmtree
@@ -21,10 +23,18 @@ from distlib._console import tolerate_any_encoding
 from distlib.project.exam import SUBJECTS
 from distlib.project.grader._results_file import BUDGET_SECONDS
 from tools._teach.questions import questions
-from tools._teach.ten_servers import answer_key, question_sheet
+from tools._teach.ten_servers import REVISED, answer_key, question_sheet
+from tools.grade import load_project
 
 ROOT = Path(__file__).parents[1]
 PROJECTS = ("store", "job")
+PUBLIC_SEED = """\
+Warning: without --seed, the seed is 1, so anyone can reproduce these exams and their answers. Draw a secret seed with
+    python -c "import secrets; print(secrets.randbits(64))"
+"""
+OTHER_KEY = (
+    "This key fits only a sheet whose title says “edition 2”. For an earlier sheet, use `edition_1/answers/{}.md`."
+)
 SETUP = """\
 #!/usr/bin/env bash
 # Gradescope runs this once to build its image. The default Python on Ubuntu 22.04 is too old.
@@ -48,7 +58,7 @@ chmod go-w ..
 chmod go= ../results
 # If you raise the assignment's timeout above ten minutes, you can raise --seconds by as much.
 python=$(command -v python3.11 || command -v python3)
-"$python" grade.py {name} ../submission ../results/results.json --seconds {seconds:g} --user student
+"$python" grade.py {name} ../submission ../results/results.json --seconds {seconds:g} --user student{options}
 """
 AUTOGRADER = '''\
 """Classroom 50 runs this in each student's repository."""
@@ -59,6 +69,7 @@ from pathlib import Path
 
 here = Path.cwd()
 command = [sys.executable, "grade.py", "{name}", str(here), str(here / "result.json")]
+command += "{options}".split()
 subprocess.run(command, cwd=Path(__file__).parent, check=True)
 '''
 SUITE = '''\
@@ -73,7 +84,7 @@ import pytest
 
 sys.path.insert(0, str(Path(__file__).parent))
 os.environ["PYTHONPATH"] = sys.path[0]
-PROJECT = import_module("distlib.project.{name}").PROJECT
+PROJECT = import_module("grade").load_project("{name}", steps={steps})
 Student = import_module("distlib.project.grader.student_process").Student
 CHECKS = [check for checks in PROJECT.steps.values() for check in checks]
 
@@ -92,17 +103,52 @@ def main() -> None:
     tolerate_any_encoding()
     parser = argparse.ArgumentParser(prog="python -m tools.teach", description="Generate the materials for a course.")
     parser.add_argument("--folder", type=Path, default=ROOT / "build" / "teaching", help="the output directory")
-    parser.add_argument("--seed", type=int, default=1, help="selects the questions and the servers, so keep it secret")
+    parser.add_argument("--seed", type=int, help="selects the questions and the servers, so keep it secret")
+    parser.add_argument("--steps", type=int, nargs="+", help="write only an autograder, which grades these steps")
+    parser.add_argument("--project", choices=PROJECTS, default="store", help="the project that --steps refers to")
     chosen = parser.parse_args()
+    if chosen.steps:
+        steps = sorted(set(chosen.steps))
+        folder = chosen.folder / "_".join([chosen.project, *map(str, steps)])
+        try:
+            pack(chosen.project, folder, steps)
+        except ValueError as error:
+            parser.error(str(error))
+        print(f"The autograder has been written to {folder} and {folder}.zip")
+        return
+    if chosen.seed is None:
+        print(PUBLIC_SEED, file=sys.stderr)
+        chosen.seed = 1
     for name in PROJECTS:
         pack(name, chosen.folder / name)
     for path in sorted((ROOT / "chapters").glob("*/*.ipynb")):
-        if pairs := [*questions(f"{path.parent.name}/{path.stem}", chosen.seed), *exam(path.stem, chosen.seed)]:
-            for kind, texts in zip(("questions", "answers"), zip(*pairs, strict=True), strict=True):
-                page = chosen.folder / kind / path.parent.name / f"{path.stem}.md"
-                page.parent.mkdir(parents=True, exist_ok=True)
-                page.write_text("\n\n".join([f"# {_title(path)}: {kind}", *texts]) + "\n", encoding="utf-8")
+        _write_sheets(path, chosen.seed, chosen.folder)
     print(f"The course materials have been written to {chosen.folder}")
+
+
+def _write_sheets(notebook: Path, seed: int, folder: Path) -> None:
+    """Write a chapter's questions and answers, in both editions if they differ."""
+    name, title = notebook.stem, _title(notebook)
+    chapter = f"{notebook.parent.name}/{name}"
+    servers = [*exam(name, seed)]
+    first = [*questions(chapter, seed, edition=1), *servers]
+    second = [*questions(chapter, seed), *(exam(name, seed, 2) if name in REVISED else servers)]
+    for kind in ("questions", "answers"):  # A run with another seed may have left these behind.
+        (folder / "edition_1" / kind / f"{chapter}.md").unlink(missing_ok=True)
+    if first != second:
+        notice = OTHER_KEY.format(chapter)
+        _write_pages(folder / "edition_1", chapter, title, first)
+        _write_pages(folder, chapter, f"{title}, edition 2", [("", notice), *second])
+        print(f"answers/{chapter}.md: {notice}")
+    elif first:
+        _write_pages(folder, chapter, title, first)
+
+
+def _write_pages(folder: Path, chapter: str, title: str, pairs: list[tuple[str, str]]) -> None:
+    for kind, texts in zip(("questions", "answers"), zip(*pairs, strict=True), strict=True):
+        page = folder / kind / f"{chapter}.md"
+        page.parent.mkdir(parents=True, exist_ok=True)
+        page.write_text("\n\n".join([f"# {title}: {kind}", *filter(None, texts)]) + "\n", encoding="utf-8")
 
 
 def _title(notebook: Path) -> str:
@@ -111,8 +157,10 @@ def _title(notebook: Path) -> str:
     return "".join(first_cell["source"]).splitlines()[0].removeprefix("# ")
 
 
-def pack(name: str, folder: Path) -> None:
-    """Create the autograder directory for a project, and a zip archive of it."""
+def pack(name: str, folder: Path, steps: Sequence[int] = ()) -> None:
+    """Create the autograder directory for a project, or for some of its steps, and a zip archive of it."""
+    load_project(name, steps)  # Reject a wrong step now, rather than when a student submits.
+    options = f" --steps {' '.join(map(str, steps))}" if steps else ""
     if folder.exists():
         rmtree(folder)
     copytree(ROOT / "distlib", folder / "distlib", ignore=ignore_patterns("__pycache__"))
@@ -120,16 +168,16 @@ def pack(name: str, folder: Path) -> None:
     # Only the legacy JUnit format allows per-test properties, which is where the points are recorded.
     suite = {f"test_{name}.py": SUITE, "pytest.ini": "[pytest]\njunit_family = legacy\n"}
     for file, text in {"setup.sh": SETUP, "run_autograder": RUN, "autograder.py": AUTOGRADER, **suite}.items():
-        script = text.format(name=name, seconds=BUDGET_SECONDS)
+        script = text.format(name=name, seconds=BUDGET_SECONDS, steps=list(steps), options=options)
         (folder / file).write_text(script, encoding="utf-8", newline="\n")  # they run on Linux
         (folder / file).chmod(0o755)
     make_archive(str(folder), "zip", folder)
 
 
-def exam(name: str, seed: int) -> Iterator[tuple[str, str]]:
-    """Yield (questions, answers) for the chapter's exam, if it has one."""
+def exam(name: str, seed: int, edition: int = 1) -> Iterator[tuple[str, str]]:
+    """Yield (questions, answers) for the chapter's exam, if it has one. Teachers' scripts rely on edition 1."""
     if name in SUBJECTS:
-        yield question_sheet(name, seed), answer_key(name, seed)
+        yield question_sheet(name, seed, edition), answer_key(name, seed, edition)
 
 
 # Names from release 0.5.0, which teachers' own scripts may still use.

@@ -1,8 +1,10 @@
 """The exam: the chapter's own invariant gets full marks, and a trivial invariant gets none."""
 
+import re
 import subprocess
 import sys
 from importlib import import_module
+from zlib import crc32
 
 import pytest
 
@@ -11,7 +13,8 @@ from distlib.project import exam
 from distlib.project.exam import SUBJECTS, Server, judge, ten
 from distlib.transactions import two_phase_commit as tpc
 from tests.repository import ROOT
-from tools._teach.ten_servers import answer_key, question_sheet, until_harm
+from tools import teach
+from tools._teach.ten_servers import REVISED, answer_key, checked, draw, material, question_sheet, until_harm
 
 NAME = "two_phase_commit"
 
@@ -54,10 +57,37 @@ def test_an_answer_key_runs_on_after_the_invariant_fails_until_the_balances_diff
 
 
 def test_a_question_sheet_gives_no_verdict_and_its_key_gives_ten():
-    sheet, key = question_sheet("failover", 7), answer_key("failover", 7)
+    sheet, key = next(teach.exam("failover", 7))
     assert "8. `Database.on_copy` doesn't save." in sheet  # seed 7 has had this server since release 0.5.0
     assert "Violated" not in sheet
     assert (key.count("Holds."), key.count("Violated."), key.count("doesn't have it")) == (7, 3, 3)
+
+
+@pytest.mark.parametrize("name", REVISED)
+def test_the_word_save_does_not_sort_a_sheets_servers(name):
+    for seed in range(100):
+        guesses = [("save" in variant.change) == (variant in material(name).UNSAFE) for variant in draw(name, seed)]
+        assert 4 <= sum(guesses) <= 6
+
+
+@pytest.mark.parametrize("name", REVISED)
+def test_a_revised_exams_changes_are_proved_safe_or_end_in_harm(name):
+    for variant in material(name).SAFE:
+        assert variant.note
+        assert checked(name, variant).run is None, variant.change
+    for variant in material(name).UNSAFE:
+        server = checked(name, variant)
+        assert server.run, variant.change
+        world = until_harm(name, server).world
+        if name == NAME:
+            assert sum(bank.balance() for bank in world.of(tpc.Bank)) != 200, variant.change
+
+
+@pytest.mark.parametrize(("name", "checksum"), [("failover", 2964369250), (NAME, 1956550463)])
+def test_a_seed_keeps_its_revised_sheet_and_the_key_lists_the_same_changes(name, checksum):
+    changes = re.findall(r"(?m)^\d+\. (.*)", question_sheet(name, 7))
+    assert crc32("".join(changes).encode()) == checksum
+    assert re.findall(r"(?m)^\*\*\d+\. \w+\.\*\* (.*)", answer_key(name, 7)) == changes
 
 
 def test_a_constant_invariant_scores_no_points():

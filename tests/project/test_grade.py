@@ -59,6 +59,29 @@ def test_the_gradescope_archive_runs_and_writes_results(grader, tmp_path):
     assert {test["score"] for test in tests} == {0}
 
 
+@pytest.mark.parametrize(("steps", "most"), [([1], 10), ([1, 2, 3, 4], 75)])
+def test_an_assignment_is_worth_only_the_points_of_its_steps(steps, most, tmp_path):
+    assert [result.most for _, result in grade.judge("store", tmp_path, steps=steps)] == [most]
+
+
+def test_a_step_that_does_not_exist_is_refused_when_packing(tmp_path):
+    with pytest.raises(ValueError, match=r"must be in \[1, 2\], got \[3\]"):
+        teach.pack("job", tmp_path / "job", [3])
+
+
+@pytest.mark.slow
+def test_every_entry_point_of_an_autograder_grades_only_the_chosen_steps(tmp_path):
+    folder, checks = tmp_path / "store", [*PROJECT.steps.values()][1]
+    teach.pack("store", folder, [2])
+    (tmp_path / "my_store.py").write_text(NOTHING, "utf-8")
+    run([sys.executable, str(folder / "autograder.py")], cwd=tmp_path)
+    tests = json.loads((tmp_path / "result.json").read_text("utf-8"))["tests"]
+    assert [test["test-name"] for test in tests] == [f"2. {check.name}" for check in checks]
+    collected = run([sys.executable, "-m", "pytest", "--collect-only", "-q", "test_store.py"], cwd=folder)
+    assert collected.count("::test_store") == len(checks)
+    assert (folder / "run_autograder").read_text("utf-8").endswith(" --steps 2\n")
+
+
 SYSTEM_PYTHON = "/usr/bin/python3"  # unlike one in root's home directory, every user can read it
 REPORTS_ITS_RIGHTS = """
 import os, fractions, distlib.project.job_skeleton

@@ -71,6 +71,12 @@ def test_a_historys_key_has_legal_sequences_for_one_model_and_a_violation_of_the
     assert len(counts) == 5
 
 
+def test_no_history_is_answered_by_the_order_of_its_rows(chances):
+    for question, _ in map(exam.which_models, chances):
+        history = {name: row for name, *row in rows(question)}
+        assert not is_legal([*history], history, set())
+
+
 def test_a_schedules_key_has_its_edges_and_a_serial_order_or_a_cycle(chances):
     verdicts = set()
     for question, key in map(exam.is_serializable, chances):

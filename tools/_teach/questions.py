@@ -11,17 +11,20 @@ from distlib.consistency.broadcast.clocks import Event, lamport_times, vector_ti
 from distlib.consistency.paxos.protocol import Proposer
 from distlib.node import Map
 from tools._teach.calculations import CALCULATIONS, Calculation
-from tools._teach.reasoning import REASONING, voters_for
+from tools._teach.reasoning import REASONING, voters_for, which_models
 
 
-def questions(chapter: str, seed: int) -> Iterator[tuple[str, str]]:
+def questions(chapter: str, seed: int, edition: int = 2) -> Iterator[tuple[str, str]]:
     """Yield (question, answer) for the chapter with a path such as "consistency/paxos", numbered from 1."""
     chance = Random(f"{chapter} {seed}")
     if chapter == "consistency/consistency_models":
         # Up to 0.10.0 this question ended the gossip sheet, and a teacher's seed must still produce it.
         chance = Random(f"file_systems/gossip {seed}")
         _draw("file_systems/gossip", chance)
-    for number, (question, answer) in enumerate(_draw(chapter, chance), 1):
+        pairs = [which_models(chance, edition)]
+    else:
+        pairs = _draw(chapter, chance)
+    for number, (question, answer) in enumerate(pairs, 1):
         yield f"**{number}.** {question}", f"**{number}.** {answer}"
 
 

@@ -49,12 +49,15 @@ MODELS = {
 STRENGTHS = [*MODELS, "none"]
 
 
-def which_models(chance: Random) -> tuple[str, str]:
+def which_models(chance: Random, edition: int = 2) -> tuple[str, str]:
     """Ask which models allow a history. The witnesses are legal sequences, and a minimal violation."""
     strongest = chance.choice(STRENGTHS)
-    history = _random_history(chance)
-    while sum(bool(one.result) for one in history) < 2 or strongest_model(history) != strongest:
+    while True:
         history = _random_history(chance)
+        if edition > 1 and _is_legal_as_listed(history):
+            continue
+        if sum(bool(one.result) for one in history) >= 2 and strongest_model(history) == strongest:
+            break
     rows = [(_label(one), one.process, _action(one), one.invoked, one.completed) for one in history]
     question = (
         "The registers x and y start at 0. Which of linearizability, sequential consistency, causal consistency and "
@@ -73,6 +76,12 @@ def which_models(chance: Random) -> tuple[str, str]:
         violation = [f"{_label(one)} ({one.process} {_action(one)})" for one in _minimal_violation(history)]
         lines.append(f"The operations {', '.join(violation)} violate {name}, because {reason}.")
     return question, f"It is allowed by **{', '.join(allowed) or 'none of them'}**.\n\n{_bullets(lines)}"
+
+
+def _is_legal_as_listed(history: Sequence[Operation]) -> bool:
+    """Return whether a student could answer by copying the order of the rows."""
+    rows = range(len(history))
+    return _legal_order(history, frozenset(rows), set(combinations(rows, 2))) is not None
 
 
 def _random_history(chance: Random) -> list[Operation]:

@@ -3,20 +3,28 @@
 Each chapter's module has a `SETTING` for the question sheet, and a function `harm(world)`, which describes the damage
 that a user can see in a state, or returns "". It may also have a function `brief(value)`, which says how the answer key
 prints a message or a saved value.
+
+The modules in `REVISED` also have an `INVARIANT`, and list `SAFE` and `UNSAFE` changes. Edition 2 of their sheets draws
+from those lists, whereas edition 1 has the servers of `distlib.project.exam`. Any edit of the lists can
+alter what a teacher's seed selects, so it needs a new edition.
 """
 
 from __future__ import annotations
 
 from dataclasses import replace
+from functools import lru_cache
 from importlib import import_module
+from random import Random
 from typing import Any
 
-from distlib.project._exams import variants
+from distlib.exercise import unproved
+from distlib.project._exams import Variant, variants
 from distlib.project.exam import SUBJECTS, Server, ten
 from distlib.project.grader._trace_text import trace_text
 from distlib.runtimes.explorer.exploration import explore
 from distlib.runtimes.trace import Trace
 
+REVISED = ("failover", "two_phase_commit")
 _TASK = (
     "Each of the ten versions below differs from the chapter's protocol in one way. Messages may be delayed, "
     "duplicated or lost, a timer may fire at any time, and one node may crash and restart, even in the middle of a "
@@ -37,21 +45,48 @@ def material(name: str) -> Any:
     return import_module(f"{__name__}.{name}")
 
 
-def question_sheet(name: str, seed: int) -> str:
+def draw(name: str, seed: int) -> list[Variant]:
+    """Return ten of the listed changes, such that a mention of saving says little about which are unsafe."""
+    chance, lists = Random(f"{name} {seed}"), material(name)
+    while True:
+        unsafe = chance.sample(lists.UNSAFE, chance.randint(3, 6))
+        chosen: list[Variant] = unsafe + chance.sample(lists.SAFE, 10 - len(unsafe))
+        if 4 <= sum(("save" in variant.change) == (variant in unsafe) for variant in chosen) <= 6:
+            chance.shuffle(chosen)
+            return chosen
+
+
+@lru_cache
+def checked(name: str, variant: Variant) -> Server:
+    """Model-check a change. A search that ends without a counterexample must have been complete."""
+    options = variant.scenario() | {"always": {"invariant": material(name).INVARIANT}, "stop_at_violation": True}
+    found = explore(**options)
+    if not found.violations and unproved(found):
+        raise RuntimeError(f"the model checker reached no verdict on “{variant.change}”")
+    return Server(variant.change, options, found.violations.get("invariant"))
+
+
+def _servers(name: str, seed: int, edition: int) -> list[tuple[Server, str]]:
+    """Return a sheet's servers, each with its note for the answer key."""
+    if name in REVISED and edition > 1:
+        return [(checked(name, variant), variant.note) for variant in draw(name, seed)]
+    return [(server, "" if SUBJECTS[name].nodes else variants(name)[server.lacks].note) for server in ten(name, seed)]
+
+
+def question_sheet(name: str, seed: int, edition: int = 2) -> str:
     """Return the task and the ten changes."""
-    changes = "\n".join(f"{number}. {_change(server)}" for number, server in enumerate(ten(name, seed), 1))
+    servers = _servers(name, seed, edition)
+    changes = "\n".join(f"{number}. {_change(server)}" for number, (server, _) in enumerate(servers, 1))
     invariant = f"**Invariant.** {SUBJECTS[name].in_words}"
     return "\n\n".join(["## Ten servers", material(name).SETTING, invariant, _TASK, changes])
 
 
-def answer_key(name: str, seed: int) -> str:
+def answer_key(name: str, seed: int, edition: int = 2) -> str:
     """Return each server's verdict, with a run that ends in visible harm for each faulty server."""
-    servers = ten(name, seed)
-    faulty = ", ".join(str(number) for number, server in enumerate(servers, 1) if server.run)
+    servers = _servers(name, seed, edition)
+    faulty = ", ".join(str(number) for number, (server, _) in enumerate(servers, 1) if server.run)
     parts = ["## Ten servers", f"The faulty versions are {faulty}. Each may also have other counterexamples."]
-    for number, server in enumerate(servers, 1):
-        variant = None if SUBJECTS[name].nodes else variants(name)[server.lacks]
-        note = variant.note if variant else ""
+    for number, (server, note) in enumerate(servers, 1):
         parts.append(f"**{number}. {'Violated' if server.run else 'Holds'}.** {_change(server)}")
         if server.run is None:
             parts.append(note or "The model checker finds no violation in any run with at most one crash.")
