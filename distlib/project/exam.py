@@ -1,9 +1,9 @@
 """Generate and grade an exam in which each of ten servers omits or changes one action of a protocol.
 
 Some of the changes violate the protocol's invariant, and the others are harmless. A seed selects the ten mutants and
-the model checker computes the answers, so only the seed has to be kept secret. Students submit the invariant as a
-predicate on states, `holds(world)`, which must be violated by exactly the faulty servers. In the written form of the
-exam, they are told what each server does differently and give a counterexample by hand.
+the model checker computes the answers. Students submit the invariant as a predicate on states, `holds(world)`, which
+must be violated by exactly the faulty servers. This form is for practice, because the chapter's own invariant is public
+and gets full marks with every seed. `tools.teach` generates the written form, which asks for counterexamples.
 
     python -m distlib.project.exam two_phase_commit 7 handed_in/*.py
 """

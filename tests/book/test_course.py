@@ -1,4 +1,4 @@
-"""The course plan in `book/teaching.md` has even weeks, and its core doesn't depend on an elective."""
+"""The course plan in `book/teaching.md` states each week's reading, and its core doesn't depend on an elective."""
 
 import posixpath
 import re
@@ -6,12 +6,13 @@ import re
 import pytest
 
 from tests.book.test_links import LINK, notebook_of, prose_of
-from tests.repository import pages_in_order, short, source_of
+from tests.repository import ROOT, pages_in_order, short, source_of
 from tests.test_paper_questions import TEACHING_CHAPTERS
 
 ASIDES = {
     ("consistency/consistency_models", "consistency/crdts"),
     ("caching/coherence", "transactions/log_based"),
+    ("fault_tolerance/failover", "fault_tolerance/recovery_points"),
 }
 """Links back to an elective whose sentence explains all that it borrows."""
 SKIPPABLE = ("Optional", "What was checked", "Further reading")
@@ -60,10 +61,26 @@ def test_the_core_is_about_half_of_the_book():
     assert 0.45 < words_in(CORE) / words_in(CORE + ELECTIVES) < 0.55
 
 
-@pytest.mark.parametrize("week", WEEKS, ids=" and ".join)
-def test_a_week_has_as_many_words_as_the_plan_says(week):
-    fewest, most = re.search(r"between ([\d,]+) and ([\d,]+) words", PLAN).groups()
-    assert int(fewest.replace(",", "")) <= words_in(week) <= int(most.replace(",", ""))
+def reading_in(week):
+    """Return the words of a week's chapters and of its assignment."""
+    before, *steps = "\n".join(main_line("project")).split("\n## Step ")
+    assignments = {
+        1: [(ROOT / "book/puzzles.md").read_text("utf-8")],
+        2: [before, steps[0]],
+        3: [steps[1]],
+        5: [steps[2]],
+        6: [steps[3]],
+        8: (ROOT / "book/your_own.md").read_text("utf-8").split("\n## ")[:5],
+        9: main_line("fault_tolerance/lab_postgres"),
+        12: main_line("summary"),
+    }
+    return words_in(WEEKS[week - 1]) + sum(len(text.split()) for text in assignments.get(week, []))
+
+
+@pytest.mark.parametrize("week", range(1, 13), ids=[" and ".join(week) for week in WEEKS])
+def test_a_week_and_its_assignment_have_as_many_words_as_the_plan_says(week):
+    stated = re.search(rf"(?m)^\| {week} \|.* ([\d,]+) \|$", PLAN)[1]
+    assert reading_in(week) == pytest.approx(int(stated.replace(",", "")), abs=1000)
 
 
 @pytest.mark.parametrize("chapter", CORE)
