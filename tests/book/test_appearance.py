@@ -18,7 +18,7 @@ from playwright.sync_api import Browser, Locator, Page
 from tests.book.reader import COLLISIONS, Reader
 from tests.repository import ROOT
 
-pytestmark = pytest.mark.browser
+pytestmark = [pytest.mark.browser, pytest.mark.journey]
 
 DESK_WIDTH, PHONE_WIDTH, HEIGHT = 1280, 390, 850
 SMALLEST_TARGET = 24
