@@ -6,9 +6,9 @@ rule about the form of a program tells those from a store. A search therefore re
 when it has finished, they are repeated with earlier and later contents in those objects. The result is false if one of
 them, or a claim, comes out differently.
 
-Afterwards the objects hold what the search left in them. Only if they mattered do they get their original contents
-back, so that the next search finds the same fault. Whatever a repeated call does to an opaque object can't be undone,
-so a program that has one gets few calls.
+Afterwards the objects hold what the search left in them. Only those that are blamed get their original
+contents back, so that the next search finds the same fault. Whatever a repeated call does to an opaque object can't be
+undone, so a program that has a file or a connection gets few calls.
 """
 
 from __future__ import annotations
@@ -17,26 +17,26 @@ import io
 import threading
 from collections import Counter, defaultdict
 from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping, Sequence, Set
-from contextlib import contextmanager, redirect_stdout, suppress
+from contextlib import contextmanager, nullcontext, redirect_stdout, suppress
 from contextvars import Context, copy_context
 from copy import deepcopy
 from dataclasses import fields, is_dataclass
 from functools import partial
-from itertools import chain, islice, zip_longest
+from itertools import chain, islice, product, zip_longest
 from operator import attrgetter
 from queue import SimpleQueue
 from types import FrameType
 from typing import Any, NamedTuple
 
-from distlib.node import AnyNode, Map, Step, World
+from distlib.node import AnyNode, Map, Node, Step, World
 from distlib.runtimes._claims import compares_states
 from distlib.runtimes._copying import attributes
 from distlib.runtimes._set_order import is_of_numbers, reverse_numbers
-from distlib.runtimes._snapshots import CONSTANTS, LOCK, LOCKS, SCALARS, Reachable, Snapshot, is_frozen, is_native
+from distlib.runtimes._snapshots import CONSTANTS, LOCK, SCALARS, Reachable, Snapshot, is_frozen, is_native
 from distlib.runtimes.purity import Watch, _unrepeatable, _where
 
-MOST_ENTRIES = 200_000
-"""How large a variable may be before it counts as opaque."""
+BUDGET = 250_000
+"""How many entries of containers are watched in all."""
 MOST_CALLS = 2_000
 """How many calls of one shape are recorded."""
 SAMPLE = 24
@@ -50,6 +50,9 @@ MOST_WRITES = 5
 """How many calls of one shape may change one version. Each may be slow, because it builds a table again."""
 ROUNDS = 300
 """For how many calls changes are left to accumulate, in case a counter matters only once it is large."""
+READS_A_QUEUE = {"get", "get_nowait", "empty", "full", "qsize", "queue", "unfinished_tasks"}
+ADVICE = "Keep an immutable value in a field, such as a tuple or a Map, and return `replace(self, …)`."
+SURVIVES = f"All runs share that state, and it survives crashes. {ADVICE}"
 
 Claims = Mapping[str, Callable[..., bool]]
 Steps = Sequence[tuple[World, World]]
@@ -85,7 +88,7 @@ class SharedState:
     """The mutable objects that a search's handlers can reach, and a record of the calls that may depend on them."""
 
     def __init__(self, nodes: Iterable[Any]) -> None:
-        self.objects = Reachable(MOST_ENTRIES)
+        self.objects = Reachable(BUDGET)
         self.calls: dict[Hashable, list[Call]] = defaultdict(list)
         self.samples: list[Callable[[], Steps]] = []
         """Functions that return some steps of the search, each as the worlds before and after it."""
@@ -172,20 +175,26 @@ class SharedState:
 
     def examine(self, claims: Claims, *, watches: bool = False) -> Remarks:
         """Repeat the calls and the claims. With `watches`, also look for calls of a random generator or a clock."""
-        opaque = [*self.objects.opaque, *self.objects.caches_of_mutable_objects()]
-        with _Experiment(self.objects, self.calls, opaque).running() as experiment:
+        self.objects.opaque |= dict.fromkeys(self.objects.caches_of_mutable_objects())
+        nodes = [each for each in self.objects.seen.values() if issubclass(type(each), Node)]
+        queues = self.objects.queues & {f"{type(node).__name__}.{name}" for node in nodes for name in attributes(node)}
+        with _Experiment(self.objects, self.calls).running() as experiment:
             warnings = experiment.warnings([*self._boots.values()], claims, self._steps, watches=watches)
+        if queues:
+            self.objects.add("", tuple(claims.values()))
+            if self.objects.names & READS_A_QUEUE:
+                warnings = [f"Warning: `{min(queues)}` holds a queue, which changes in place. {SURVIVES}"]
         if warnings:
-            self.objects.restore([])
             return Remarks(warnings=tuple(warnings))
         assumption = "This assumes that `{}` never changes, because the search can't look inside it."
-        return Remarks(notes=tuple(map(assumption.format, opaque)))
+        return Remarks(notes=tuple(map(assumption.format, experiment.opaque)))
 
     def depends_on_order(self, claims: Claims) -> bool:
         """Return whether equal sets of numbers occurred in two orders, and reversing one changes a step or a claim."""
         if not self._has_rival_orders:
             return False
-        with _Experiment(self.objects, self.calls, []).running(claims) as experiment:
+        self.objects.add("", tuple(claims.values()))
+        with _Experiment(self.objects, self.calls).running() as experiment:
             for call in islice(experiment.every_call(), MOST_CALLS):
                 other = call._replace(node=reverse_numbers(call.node), stimulus=reverse_numbers(call.stimulus))
                 is_reversed = other.node is not call.node or other.stimulus is not call.stimulus
@@ -200,21 +209,21 @@ class SharedState:
 class _Experiment:
     """Repeats calls and claims with several versions of the shared objects' contents."""
 
-    def __init__(self, objects: Reachable, calls: Mapping[Hashable, list[Call]], opaque: list[str]) -> None:
-        self.objects, self.calls, self.opaque = objects, calls, opaque
+    def __init__(self, objects: Reachable, calls: Mapping[Hashable, list[Call]]) -> None:
+        self.objects, self.calls, self.is_brief = objects, calls, objects.has_native_state
         self.latest = objects.snapshot()
+        self.is_alone = not objects.leave_to_other_threads() and threading.current_thread() is threading.main_thread()
         self.changed = objects.changes([])
         """The name of each part that the search or a repeated call has changed, by its number."""
         self.versions: list[Snapshot] = [[]]
-        self.work = 0
-        self.may_block = any(type(each) in (*LOCKS, SimpleQueue) for each in objects.seen.values())
+        self.piled_up: Snapshot | None = None
+        self.opaque = objects.opaque
 
     @contextmanager
-    def running(self, claims: Claims = Map()) -> Iterator[_Experiment]:
-        """Discard what the handlers print, and put everything back at the end."""
-        self.objects.add("", tuple(claims.values()))
+    def running(self) -> Iterator[_Experiment]:
+        """Put everything back at the end. Discard what is printed, unless other threads may need standard output."""
         try:
-            with redirect_stdout(io.StringIO()):
+            with redirect_stdout(io.StringIO()) if self.is_alone else nullcontext():
                 yield self
         finally:
             self.objects.restore(self.latest)
@@ -235,9 +244,10 @@ class _Experiment:
         warnings, writers = self.try_first_version(sample, watches=watches)
         if warnings or not self.changed:
             return warnings
-        suspect = None if self.opaque else self.accumulate(writers)
-        if suspect := suspect or self.try_every_version(sample if self.opaque else self.every_call()):
+        suspect = None if self.is_brief else self.accumulate(writers)
+        if suspect := suspect or self.try_every_version(sample if self.is_brief else self.every_call()):
             return [self.blame(suspect.where, suspect.repeat)]
+        self.opaque = {**self.opaque}  # The verdict doesn't name what only the claims can reach.
         return [*islice(self.try_claims(claims, steps()), 1)]
 
     def try_first_version(self, sample: list[Call], *, watches: bool) -> tuple[list[str], list[Call]]:
@@ -248,7 +258,7 @@ class _Experiment:
             is_first = call is self.calls[call.shape][0]
             if not is_first and sum(each.shape == call.shape for each in writers) >= MOST_WRITES:
                 continue
-            watch = _Impatient(self.objects) if watches and is_first else None
+            watch = (_Impatient if self.objects.may_block else Watch)() if watches and is_first else None
             outcome = watch._call(_outcome, call.repeat) if watch else self.outcome(call.repeat)
             source = watch.used if watch else ""
             if changes := self.objects.changes(first):
@@ -279,26 +289,28 @@ class _Experiment:
         self.objects.restore(self.latest)
         calls = islice(chain.from_iterable([writers] * ROUNDS), ROUNDS)
         suspect = next((call for call in calls if not self.is_recorded(self.outcome(call.repeat), call)), None)
-        self.versions.insert(1, self.objects.snapshot())
+        self.piled_up = self.objects.snapshot()
+        self.versions.insert(1, self.piled_up)
         return suspect
 
     def try_every_version(self, calls: Iterable[Call]) -> Call | None:
         """Return a call whose result differs from the recorded one with some version, if one is found in time."""
         writes: Counter[Hashable] = Counter()
-        calls, cost = iter(calls), self.objects.entries.total() + CALL_WORK
-        while self.work < MOST_WORK and (batch := [*islice(calls, len(self.calls))]):
+        calls, work = iter(calls), 0
+        while work < MOST_WORK and (batch := [*islice(calls, len(self.calls))]):
             for number, version in enumerate(self.versions):
                 self.objects.restore(version)
                 for call in (call for call in batch if writes[call.shape, number] < MOST_WRITES):
                     if not self.is_recorded(self.outcome(call.repeat), call):
                         return call
                     writes[call.shape, number] += self.objects.restore(version)
-                    self.work += cost
+                    work += self.objects.entries + CALL_WORK
         return None
 
     def try_claims(self, claims: Claims, steps: Steps) -> Iterator[str]:
         """Yield a warning for each claim whose answer in one of these steps depends on the version."""
         self.objects.add("", tuple(claims.values()))  # A claim may have state of its own, which must be restored.
+        self.objects.leave_to_other_threads()
         for name, claim in claims.items():
             questions = [partial(claim, after) for _, after in steps]
             if compares_states(claim):
@@ -321,7 +333,7 @@ class _Experiment:
                 yield _with_parts(before, nodes, saved), after
 
     def blame(self, reader: str, question: Callable[[], Any]) -> str:
-        """Return the warning about a call or a claim, with the object that it depends on."""
+        """Return the warning about a call or a claim, with the object that it depends on, which is then reset."""
 
         def answer(version: Snapshot) -> Any:
             self.objects.restore(version)
@@ -331,29 +343,30 @@ class _Experiment:
         usual, suspects = answer(first), [*dict.fromkeys(self.changed.values())]
         if self.opaque and not _alike(answer(first), usual):
             suspects = []
-        for name, version in ((name, version) for name in suspects for version in self.versions[1:]):
+        culprits = {}
+        for name, version in product(suspects, self.versions[1:]):
             mixed = [new if self.changed.get(at) == name else first[at] for at, new in enumerate(version[: len(first)])]
             if not _alike(answer([*mixed, *first[len(mixed) :]]), usual):
-                suspects = [name]
-                break
-        else:
-            suspects += self.opaque
-        advice = "Keep an immutable value in a field, such as a tuple or a Map, and return `replace(self, …)`."
+                culprits[name] = version  # The version that has piled up comes first, so any other replaces it.
+        suspects = [*culprits] or [*suspects, *self.opaque]
+        is_late = culprits and all(version is self.piled_up for version in culprits.values())
+        cause = f"That showed only when the handlers were called up to {ROUNDS} more times. " if is_late else ""
         if not suspects:
-            return f"Warning: {reader} gives different results for the same input, so it has hidden state. {advice}"
+            return f"Warning: {reader} gives different results for the same input, so it has hidden state. {ADVICE}"
+        blamed = {number for number, name in self.changed.items() if name in suspects}
+        self.latest = [self.objects.first[at] if at in blamed else each for at, each in enumerate(self.latest)]
         names = " or ".join(f"`{name}`" for name in suspects)
-        return (
-            f"Warning: {names} was changed in place, and {reader} depends on it. All runs share that state, and it "
-            f"survives crashes. {advice}"
-        )
+        return f"Warning: {names} was changed in place, and {reader} depends on it. {cause}{SURVIVES}"
 
     def outcome(self, question: Callable[[], Any]) -> Any:
         """Return the result of a call, or the class of its error. A call that would wait forever raises one."""
-        return _Impatient(self.objects)._call(_outcome, question) if self.may_block else _outcome(question)
+        return _Impatient()._call(_outcome, question) if self.objects.may_block else _outcome(question)
 
     def is_recorded(self, outcome: Any, call: Call) -> bool:
         """Return whether a repeated call has given the recorded result."""
-        if _alike(outcome, call.step):
+        if outcome is _WouldWait:  # What the rest of the call would have read is unknown.
+            self.opaque |= dict.fromkeys(self.changed.values())
+        if outcome is _WouldWait or _alike(outcome, call.step):
             return True
         present = self.objects.snapshot()  # An object that the recorded call created may have changed since.
         self.objects.restore([])
@@ -362,29 +375,23 @@ class _Experiment:
         return is_alike
 
 
-class _Impatient(Watch):
-    """Also raises an error if a handler is about to wait for a shared queue, event or lock, which nothing would end."""
+class _WouldWait(BaseException):
+    """A repeated call was about to wait for a queue, an event or a lock, perhaps forever."""
 
-    def __init__(self, objects: Reachable) -> None:
-        super().__init__()
-        self._shared = objects.seen
+
+class _Impatient(Watch):
+    """Also interrupts a call that is about to wait."""
 
     def __call__(self, frame: FrameType, event: str, called: Any) -> None:
         super().__call__(frame, event, called)
         if event == "call" and frame.f_code is threading.Condition.wait.__code__:
-            if id(frame.f_locals["self"]) in self._shared:
-                raise TimeoutError
-        elif event == "c_call" and id(owner := getattr(called, "__self__", None)) in self._shared:
+            raise _WouldWait
+        if event == "c_call" and frame.f_globals.get("__name__") != "threading":
+            owner = getattr(called, "__self__", None)
             if type(owner) is SimpleQueue and called.__name__ == "get" and owner.empty():
-                raise TimeoutError
-            is_own_test = frame.f_globals.get("__name__") == "threading"
-            if (
-                type(owner) is LOCK
-                and called.__name__ in ("acquire", "__enter__")
-                and owner.locked()
-                and not is_own_test
-            ):
-                raise TimeoutError
+                raise _WouldWait
+            if type(owner) is LOCK and called.__name__ in ("acquire", "__enter__") and owner.locked():
+                raise _WouldWait
 
 
 def _outcome(question: Callable[[], Any]) -> Any:

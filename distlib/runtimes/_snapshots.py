@@ -1,8 +1,9 @@
 """Find the mutable objects that a node's handlers can reach, take snapshots of them, and put a snapshot back in place.
 
 The walk follows fields, containers and attributes, and from the user's classes and functions also class attributes,
-global variables, closures, default arguments and the attributes of modules. It doesn't enter a library's code. An
-object that keeps its state in C, such as a generator or a database connection, is only listed as *opaque*.
+global variables, closures, default arguments and the attributes of modules. It enters no library's code, and runs no
+object's own. Only plain data is put back. Whatever keeps its state in C, holds a lock, is in use by another thread or
+lies beyond the walk's budget is only listed as *opaque*.
 """
 
 from __future__ import annotations
@@ -10,30 +11,34 @@ from __future__ import annotations
 import dis
 import gc
 import io
+import os
 import pickle
 import random
 import sys
 import threading
+import time
 from array import array
-from collections import Counter, OrderedDict, deque
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections import OrderedDict, deque
+from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping
 from contextlib import suppress
-from dataclasses import is_dataclass
+from contextvars import ContextVar
 from enum import Enum
-from functools import lru_cache, partial
+from functools import cached_property, lru_cache, partial
 from itertools import chain
 from numbers import Number
 from operator import is_
-from queue import SimpleQueue
+from queue import Queue, SimpleQueue
+from traceback import walk_stack
 from types import BuiltinFunctionType, CellType, CodeType, FunctionType, MappingProxyType, ModuleType
 from typing import Any, NamedTuple, TypeAlias
 
 from distlib.node import Map, Message, Node
-from distlib.runtimes._copying import attributes
 
 SCALARS = frozenset({str, bytes, int, float, bool, type(None)})
 CACHE, LOCK = type(lru_cache(int)), type(threading.Lock())
-LOCKS = LOCK, type(threading.RLock())
+LOCKS = LOCK, type(threading.RLock()), threading.Condition
+QUEUES = Queue, SimpleQueue
+SLOT, BUILT_IN_PROPERTY = type(vars(property)["fget"]), type(vars(CellType)["cell_contents"])
 VIEWS: tuple[type, ...] = MappingProxyType, type({}.keys()), type({}.values()), type({}.items())
 CONSTANTS = Enum, Number, str, bytes, LOCKS[1]
 GENERATED = frozenset({"__init__", "__repr__", "__eq__", "__hash__", "__setattr__", "__delattr__"})
@@ -41,6 +46,8 @@ GENERATED = frozenset({"__init__", "__repr__", "__eq__", "__hash__", "__setattr_
 MACHINERY = "distlib.runtimes", "distlib.analysis"
 """A world that a claim has kept leads to the search itself, which must not be put back."""
 HEAP_TYPE, IMMUTABLE_TYPE = 1 << 9, 1 << 8
+OBJECT_COST = 40
+"""How much of the budget an object takes, where a number or a string in a container takes 1."""
 
 Contents: TypeAlias = Any
 """What an object holds: a list of members or a dictionary of attributes, compared by identity, or a set or bytes."""
@@ -58,20 +65,23 @@ class Part(NamedTuple):
 
 
 class Reachable:
-    """The mutable objects that can be reached from some values. Beyond `most_entries`, a variable counts as opaque."""
+    """The mutable objects that can be reached from some values. Only a reader may look behind a lock."""
 
-    def __init__(self, most_entries: int) -> None:
+    def __init__(self, budget: int, *, only_reads: bool = False) -> None:
         self.parts: list[Part] = []
         self.first: Snapshot = []
         """The contents that each part had when it was found."""
         self.opaque: dict[str, None] = {}
-        self.entries: Counter[str] = Counter()
+        self.has_native_state = self.may_block = False
+        self.queues: set[str] = set()
+        self.entries = 0
         self.seen: dict[int, Any] = {}  # This keeps the objects alive, so that their ids aren't reused.
-        self._most_entries = most_entries
+        self._budget, self._only_reads = budget, only_reads
+        self._numbers: dict[Hashable, int] = {}  # of the parts, by the identity of what they watch
+        self._foreign: set[int] = set()  # the numbers of the parts that other threads use
         self._packages = {"__main__"}  # which are the user's even if they are installed
-        self._names: set[str] = set()  # that the user's code mentions
+        self.names: set[str] = set()  # that the user's code mentions
         self._modules: dict[ModuleType, set[str]] = {}  # with the attributes that are watched
-        self._values: dict[type, bool] = {}
         self._caches: list[tuple[str, Any]] = []
 
     def add(self, name: str, value: Any) -> None:
@@ -93,21 +103,42 @@ class Reachable:
         found = []
         for part, first in zip(self.parts, self.first, strict=True):  # The lists may grow meanwhile.
             found.append(contents := part.read())
-            if not isinstance(contents, bytes) and not _is_same(contents, first):
-                for name, value in _members(part.name, contents):
+            if not _is_same(contents, first):
+                for name, value in self._afford(part.name, contents, 0) or ():
                     self.add(name, value)
         return found
+
+    def leave_to_other_threads(self) -> bool:
+        """Give up the parts that other threads can reach or are changing. Return whether one runs the user's code."""
+        theirs, stacks = Reachable(self._budget + self.entries, only_reads=True), sys._current_frames()
+        # The main thread can reach everything that it has handed to a pool, so it counts only if it changes a part.
+        for thread in stacks.keys() - {threading.get_ident(), threading.main_thread().ident}:
+            for frame, _ in walk_stack(stacks[thread]):
+                if self._is_own(str(frame.f_globals.get("__name__"))):
+                    named = theirs._watch_variables("", frame.f_globals, _global_names(frame.f_code))
+                    local = [*frame.f_locals.values()]
+                    threads = [vars(each) for each in local if issubclass(type(each), threading.Thread)]
+                    theirs.add("", (*named, *local, *threads))
+        self._foreign |= {number for key, number in self._numbers.items() if key in theirs._numbers}
+        if len(stacks) > 1 and self.changes([]):
+            before = self.snapshot()
+            time.sleep(0.02)
+            self._foreign.update(self.changes(before))
+        return bool(theirs.seen)
 
     def differences(self, snapshot: Snapshot) -> Iterator[tuple[int, Contents, Contents]]:
         """Yield the number of each part that differs from a snapshot, with its old and its present contents."""
         olds = chain(snapshot, self.first[len(snapshot) :])
         for number, (part, old) in enumerate(zip(self.parts, olds, strict=True)):
             if not _is_same(new := part.read(), old):
-                yield number, old, new
+                if number in self._foreign:
+                    self.opaque |= dict.fromkeys(_names(part, old, new))
+                else:
+                    yield number, old, new
 
     def changes(self, snapshot: Snapshot) -> dict[int, str]:
         """Return the name of each part that differs from a snapshot, by its number."""
-        return {number: _name(self.parts[number], old, new) for number, old, new in self.differences(snapshot)}
+        return {number: _names(self.parts[number], old, new)[0] for number, old, new in self.differences(snapshot)}
 
     def unequal(self, snapshot: Snapshot) -> str:
         """Name a part whose contents are no longer equal to a snapshot's, or return "" if there is none."""
@@ -115,7 +146,7 @@ class Reachable:
             with suppress(Exception):  # as for arrays
                 if old == new:
                     continue
-            return _name(self.parts[number], old, new)
+            return _names(self.parts[number], old, new)[0]
         return ""
 
     def restore(self, snapshot: Snapshot) -> bool:
@@ -129,19 +160,18 @@ class Reachable:
     def caches_of_mutable_objects(self) -> Iterator[str]:
         """Name each function whose `lru_cache` holds a mutable result that had no snapshot."""
         for name, function in self._caches:
-            results = Reachable(self._most_entries)
+            results = Reachable(self._budget, only_reads=True)
             results.add(name, tuple(each for each in _cached(function) if id(each) not in self.seen))
-            if any(not part.name.endswith(".") and part.name for part in results.parts):
+            if results.opaque or not all(_is_namespace(part.name) for part in results.parts):
                 yield name
 
     def is_value(self, kind: type) -> bool:
         """Return whether a class's instances are immutable and hold nothing of the user's, as dates and paths do."""
-        if kind not in self._values:
-            is_container = issubclass(kind, tuple | frozenset | Mapping | Node) or is_dataclass(kind)
-            is_code = any("__call__" in vars(base) for base in kind.__mro__)
-            is_hashed_by_value = _is_hashed_by_value(kind) and not self._is_own(kind.__module__)
-            self._values[kind] = issubclass(kind, CONSTANTS) or (is_hashed_by_value and not (is_container or is_code))
-        return self._values[kind]
+        if issubclass(kind, CONSTANTS):
+            return not (issubclass(kind, Enum) and self._is_own(kind.__module__))
+        if issubclass(kind, tuple | frozenset | Mapping | Node | ContextVar) or self._is_own(kind.__module__):
+            return False
+        return _is_hashed_by_value(kind) and not (_defined(kind, "__call__") or _defined(kind, "__dataclass_params__"))
 
     # The walk.
 
@@ -156,19 +186,26 @@ class Reachable:
         if kind is FunctionType:
             return self._inside_function(value)
         if issubclass(kind, ModuleType):
-            if value.__name__ in ("numpy", "numpy.random") and "numpy.random.mtrand" in sys.modules:
+            module = _stored(value, "__name__")
+            if module in ("numpy", "numpy.random") and "numpy.random.mtrand" in sys.modules:
                 return [("numpy.random", sys.modules["numpy.random.mtrand"]._rand)]
-            if self._is_own(value.__name__):
+            if self._is_own(module) or module in sys.stdlib_module_names:
                 self._modules[value] = set()
             return ()
         if kind is CACHE:
             self._caches.append((name, value))
-            return _members(name, [value.__wrapped__, *_cached(value)[: self._most_entries]])
-        if hasattr(kind, "__get__") and kind is not partial and not self._is_own(package):  # such as a property
-            roles = "func", "__func__", "__self__", "fget"
-            return [(name, getattr(value, role, None)) for role in roles]
+            return [(name, value.__wrapped__), *(self._afford(name, _cached(value), 0) or ())]
         name = name or ("" if kind is tuple else kind.__name__)
-        if is_native(kind) or issubclass(kind, threading.Thread) or package == "concurrent":
+        if issubclass(kind, QUEUES):
+            self.queues.add(name)
+        is_mock = any(base.__module__ in ("unittest.mock", "mock.mock") for base in kind.__mro__)
+        if is_mock or issubclass(kind, (*LOCKS, SimpleQueue, ContextVar, type(os.environ))):
+            self.opaque[name], self.may_block = None, True
+            return ()
+        if _defined(kind, "__get__") and kind is not partial and not self._is_own(package):  # such as a property
+            return [(name, _stored(value, role)) for role in ("func", "__func__", "__self__", "fget")]
+        is_thread = issubclass(kind, threading.Thread) or package == "concurrent"
+        if is_thread or (is_native(kind) and not issubclass(kind, Enum)):
             return self._inside_native(name, value)
         return self._inside_instance(name, value)
 
@@ -184,17 +221,17 @@ class Reachable:
         code = [*kind.__bases__, *(each for name, each in special.items() if name not in is_generated)]
 
         def read() -> Contents:
-            return {name: each for name, each in vars(kind).items() if not name.startswith(("__", "_abc"))}
+            return {name: each for name, each in vars(kind).copy().items() if not name.startswith(("__", "_abc"))}
 
         write = partial(_write_attributes, read, partial(setattr, kind), partial(delattr, kind))
-        return [*self._watch(Part(f"{kind.__name__}.", read, write)), *_members(kind.__name__, code)]
+        return [*self._watch(id(kind), Part(f"{kind.__name__}.", read, write)), *_members(kind.__name__, code)]
 
     def _inside_function(self, function: FunctionType) -> Named:
         name, code, variables = function.__name__, function.__code__, function.__globals__
         if not self._is_own(str(variables.get("__name__"))):
             return [(name, getattr(function, "__wrapped__", None))]
         names = names_in(code)
-        self._names |= names
+        self.names |= names
         # Most names are attributes, which have nothing to do with a global variable that is spelt alike.
         found = [
             (each, value)
@@ -202,75 +239,94 @@ class Reachable:
             if callable(value) or each in _global_names(code)
         ]
         for each, cell in zip(code.co_freevars, function.__closure__ or (), strict=True):
-            found += self._watch(Part("", partial(_read_cell, each, cell), partial(_write_cell, cell)))
+            found += self._watch(id(cell), Part("", partial(_read_cell, each, cell), partial(_write_cell, cell)))
         positional = code.co_varnames[: code.co_argcount][::-1]
         found += zip(positional, (function.__defaults__ or ())[::-1], strict=False)
         found += (function.__kwdefaults__ or {}).items()
-        found += [(each, sys.modules[each]) for each in sorted(names & sys.modules.keys()) if self._is_own(each)]
-        return [*found, *self._watch_variables(f"{name}.", vars(function), None)]
+        found += [(each, sys.modules[each]) for each in sorted(names & sys.modules.keys())]
+        return [*found, *self._inside_instance(f"{name}.", function)]
 
     def _attributes_of_modules(self) -> Iterator[tuple[str, Any]]:
         for module, watched in self._modules.items():
-            if names := {name for name in self._names - watched if not name.startswith("__")}:
+            if names := {name for name in self.names - watched if not name.startswith("__")}:
                 watched |= names
-                yield from self._watch_variables(f"{module.__name__}.", vars(module), frozenset(names))
+                name, variables = _stored(module, "__name__"), _stored(module, "__dict__")
+                if self._is_own(name):
+                    yield from self._watch_variables(f"{name}.", variables, frozenset(names))
+                else:  # Its tables, such as `os.environ`, belong to the whole process.
+                    tables = [each for each in sorted(names) if type(variables.get(each)).__hash__ is None]
+                    self.opaque |= {f"{name}.{each}": None for each in tables}
 
     def _inside_instance(self, name: str, value: Any) -> Named:
         kind = type(value)
-        read = partial(_lasting_attributes if is_frozen(kind) else attributes, value)
+        read = partial(_lasting_attributes if is_frozen(kind) else _attributes, value)
         write = partial(_write_attributes, read, partial(_set_attribute, value), partial(object.__delattr__, value))
         # A node's field is the best name for whatever is in it.
         name = f"{kind.__name__}." if issubclass(kind, Node | Message) else name
-        return [(kind.__name__, kind), *self._watch(Part(name, read, write))]
+        return [(kind.__name__, kind), *self._watch((id(value), "attributes"), Part(name, read, write))]
 
     def _inside_native(self, name: str, value: Any) -> Named:
         """Handle an object of a class that is written in C, or that derives from one."""
         kind = type(value)
         if issubclass(kind, tuple | frozenset | Map):
-            found = [*_members(name, _items(dict, value) if kind is Map else [*value])]
-        elif _bytes_in(value) > 64 * self._most_entries:
+            base = tuple if issubclass(kind, tuple) else frozenset
+            found = self._afford(name, _items(dict, value) if issubclass(kind, Map) else _elements(base, value), 0)
+        elif (_stored(value, "nbytes") or 0) > 64 * max(self._budget, OBJECT_COST):
             self.opaque[name] = None
             return ()
         elif part := _container(name, value):
-            found = [*self._watch(part)]
-        elif hasattr(kind, "bit_generator"):
-            return [(name, value.bit_generator)]
-        elif callable(value) and hasattr(value, "__self__"):
-            is_function = kind is BuiltinFunctionType and isinstance(value.__self__, ModuleType)
-            return () if is_function else [(name, value.__self__), (name, getattr(value, "__func__", None))]
+            found = self._watch(id(value), part)
+        elif _defined(kind, "bit_generator") or (callable(value) and _defined(kind, "__self__")):
+            owner = _stored(value, "__self__" if callable(value) else "bit_generator")
+            return () if type(owner) is ModuleType else [(name, owner), (name, _stored(value, "__func__"))]
         elif issubclass(kind, (partial, *VIEWS)):
             return _members(name, gc.get_referents(value))
-        elif kind.__module__ == "types" and hasattr(value, "__dict__"):  # a SimpleNamespace
+        elif kind.__module__ == "types" and _defined(kind, "__dict__"):  # a SimpleNamespace
             return self._inside_instance(name, value)
         else:
-            if not callable(value) or hasattr(value, "close"):  # An `itemgetter` has no state, but a connection does.
-                self.opaque[name] = None
+            if not callable(value) or _defined(kind, "close"):  # An `itemgetter` has no state, but a connection does.
+                self.opaque[name], self.has_native_state = None, True
             return ()
-        is_extended = kind is not Map and self._is_own(kind.__module__)
-        return [*found, *self._inside_instance(name, value)] if is_extended else found
+        return [*(found or ()), *(self._inside_instance(name, value) if self._is_own(kind.__module__) else ())]
 
-    def _watch_variables(self, prefix: str, variables: dict[str, Any], names: frozenset[str] | None) -> Named:
-        """Watch these entries of a namespace, or all of them."""
+    def _watch_variables(self, prefix: str, variables: dict[str, Any], names: frozenset[str]) -> Named:
+        """Watch each of these entries of a namespace by itself, and those that don't exist yet together."""
 
-        def read() -> Contents:
-            if names is None:
-                return variables.copy()
-            return {name: variables[name] for name in ordered if name in variables}
+        def entries(group: Iterable[str]) -> Contents:
+            return {name: variables[name] for name in group if name in variables}
 
-        ordered = sorted(names or ())
-        return self._watch(Part(prefix, read, partial(_write_attributes, read, variables.__setitem__, variables.pop)))
+        present = entries(sorted(names))
+        for group in *([name] for name in present), sorted(names.difference(present)):
+            read = partial(entries, group)
+            write = partial(_write_attributes, read, variables.__setitem__, variables.pop)
+            self._watch((id(variables), *group), Part(prefix, read, write))
+        return _members(prefix, present)
 
-    def _watch(self, part: Part) -> Named:
-        """Add a part, and return its members."""
+    def _watch(self, key: Hashable, part: Part) -> Named:
+        """Add a part unless it is known or opaque, and return its members."""
         contents = part.read()
-        self.entries[part.name] += 1 + len(contents) // (64 if isinstance(contents, bytes) else 1)
-        if self.entries[part.name] > self._most_entries and part.name and not part.name.endswith("."):
-            self.entries[part.name] = self._most_entries
-            self.opaque[part.name] = None
+        size = len(contents) // (64 if isinstance(contents, bytes) else 1)
+        if key in self._numbers or (members := self._afford(part.name, contents, size)) is None:
             return ()
+        is_locked = isinstance(contents, dict) and any(issubclass(type(each), LOCKS) for each in contents.values())
+        if is_locked and not (_is_namespace(part.name) or self._only_reads):
+            self.opaque[part.name], self.may_block = None, True
+            return [(name, each) for name, each in members if issubclass(type(each), QUEUES)]
+        self._numbers[key] = len(self.parts)
         self.parts.append(part)
         self.first.append(contents)
-        return () if isinstance(contents, bytes) else _members(part.name, contents)
+        self.entries += 1 + size
+        return members
+
+    def _afford(self, name: str, contents: Contents, size: int) -> Named | None:
+        """Pay for new members in advance, so that a table that is too large costs nothing. Return them, or None."""
+        members = [member for member in _members(name, contents) if id(member[1]) not in self.seen]
+        cost = 0 if _is_namespace(name) else size + OBJECT_COST * len(members)
+        if cost > max(self._budget, OBJECT_COST - 1):  # An object's own cost covers a few scalars.
+            self.opaque[name] = None
+            return None
+        self._budget -= cost
+        return members
 
     def _is_own(self, module: str) -> bool:
         """Return whether a module is the user's, as opposed to this package or another library."""
@@ -284,7 +340,7 @@ class Reachable:
 
 def is_frozen(kind: type) -> bool:
     """Return whether a class is a frozen dataclass or a node."""
-    return issubclass(kind, Node) or getattr(getattr(kind, "__dataclass_params__", None), "frozen", False)
+    return issubclass(kind, Node) or getattr(_defined(kind, "__dataclass_params__"), "frozen", False)
 
 
 @lru_cache(maxsize=1_000)
@@ -322,9 +378,8 @@ def _cached(function: Any) -> list[Any]:
 def _members(name: str, contents: Contents) -> list[tuple[str, Any]]:
     """Return the objects among a part's contents, each with its own name if the part is a namespace."""
     if not isinstance(contents, dict):
-        return [(name, each) for each in contents if type(each) not in SCALARS]
-    is_namespace = not name or name.endswith(".")
-    return [(name + key * is_namespace, each) for key, each in contents.items() if type(each) not in SCALARS]
+        return [] if isinstance(contents, bytes) else [(name, each) for each in contents if type(each) not in SCALARS]
+    return [(name + key * _is_namespace(name), each) for key, each in contents.items() if type(each) not in SCALARS]
 
 
 def _is_same(one: Contents, other: Contents) -> bool:
@@ -333,14 +388,39 @@ def _is_same(one: Contents, other: Contents) -> bool:
     return one == other if type(one) is not list else len(one) == len(other) and all(map(is_, one, other))
 
 
-def _name(part: Part, old: Contents, new: Contents) -> str:
-    """Return the name of a changed part, or that of the variable that has changed in a namespace."""
-    if part.name and not part.name.endswith("."):
-        return part.name
-    return part.name + str(next(key for key in old | new if old.get(key, part) is not new.get(key, part)))
+def _is_namespace(name: str) -> bool:
+    return not name or name.endswith(".")
+
+
+def _names(part: Part, old: Contents, new: Contents) -> list[str]:
+    """Return the name of a changed part, or those of the variables that have changed in a namespace."""
+    if not _is_namespace(part.name):
+        return [part.name]
+    return [f"{part.name}{key}" for key in old | new if old.get(key, part) is not new.get(key, part)]
 
 
 # Reading and writing each kind of object. A subclass may override anything, so the built-in methods are used.
+
+
+def _defined(kind: type, name: str) -> Any:
+    return next((vars(base)[name] for base in kind.__mro__ if name in vars(base)), None)
+
+
+def _stored(value: Any, name: str) -> Any:
+    """Return an attribute, or None if only a property or `__getattr__` could supply it."""
+    if type(slot := _defined(type(value), name)) in (SLOT, BUILT_IN_PROPERTY):
+        return slot.__get__(value)
+    # Reading an overridden `__dict__` fails, which makes the object opaque.
+    return slot if name == "__dict__" else (_stored(value, "__dict__") or {}).get(name)
+
+
+def _attributes(value: Any) -> dict[str, Any]:
+    found = {**(_stored(value, "__dict__") or {})}
+    for base in (vars(base) for base in type(value).__mro__ if vars(base).get("__slots__")):
+        for name in [name for name in base if type(base[name]) is SLOT]:
+            with suppress(AttributeError):  # it hasn't been assigned yet
+                found[name] = base[name].__get__(value)
+    return found
 
 
 def _container(name: str, value: Any) -> Part | None:
@@ -357,10 +437,6 @@ def _container(name: str, value: Any) -> Part | None:
             return Part(name, partial(_elements, base, value), partial(_write_elements, base, fill, value))
     if issubclass(kind, bytearray | array):
         return Part(name, partial(bytes, value), _refiller(value))
-    if kind is SimpleQueue:
-        return Part(name, partial(_refill_queue, value), partial(_refill_queue, value))
-    if kind is LOCK:
-        return Part(name, lambda: [value.locked()], lambda old: value.acquire() if old[0] else value.release())
     # The browser has only a stand-in for numpy, so its classes are recognized by name.
     of_numpy = {base.__name__ for base in kind.__mro__ if base.__module__.partition(".")[0] == "numpy"}
     if "ndarray" in of_numpy:
@@ -371,10 +447,6 @@ def _container(name: str, value: Any) -> Part | None:
     if is_random or kind in (io.StringIO, io.BytesIO):
         return Part(name, partial(_pickled, value), lambda old: value.__setstate__(pickle.loads(old)), is_random)
     return None
-
-
-def _bytes_in(value: Any) -> int:
-    return int(value.nbytes) if hasattr(type(value), "nbytes") else 0
 
 
 def _pickled(value: Any) -> bytes:
@@ -404,14 +476,6 @@ def _refiller(buffer: Any) -> Callable[[bytes], None]:
     return lambda old: buffer.__setitem__(slice(None), array(buffer.typecode, old) if type(buffer) is array else old)
 
 
-def _refill_queue(jobs: SimpleQueue[Any], contents: list[Any] | None = None) -> list[Any]:
-    """Return what is in a queue, which shows only by being emptied, and put that or other contents back."""
-    present = [jobs.get() for _ in range(jobs.qsize())]
-    for each in present if contents is None else contents:
-        jobs.put(each)
-    return present
-
-
 def _write_numbers(numbers: Any, old: bytes) -> None:
     numbers.flat[...] = sys.modules["numpy"].frombuffer(old, numbers.dtype)
 
@@ -426,8 +490,8 @@ def _lasting_attributes(value: Any) -> dict[str, Any]:
     kind = type(value)
     return {
         name: each
-        for name, each in attributes(value).items()
-        if not (hasattr(getattr(kind, name, None), "attrname") and _is_hashed_by_value(type(each)))
+        for name, each in _attributes(value).items()
+        if not (_is_hashed_by_value(type(each)) and issubclass(type(_defined(kind, name)), cached_property))
     }
 
 
@@ -436,10 +500,10 @@ def _is_hashed_by_value(kind: Any) -> bool:
 
 
 def _set_attribute(value: Any, name: str, part: Any) -> None:
-    if hasattr(getattr(type(value), name, None), "__objclass__"):  # a slot
+    if type(_defined(type(value), name)) is SLOT:
         object.__setattr__(value, name, part)
     else:
-        vars(value)[name] = part
+        _stored(value, "__dict__")[name] = part
 
 
 def _write_attributes(

@@ -48,7 +48,7 @@ HARMLESS = {list, tuple, str, dict, set, frozenset, Map}
 """The types whose methods are called most often, and which can be skipped without a closer look."""
 MAKES_GENERATOR = random.Random.__init__.__code__
 MOST_ENTRIES = 2_000
-"""Variables larger than this are assumed to be constant data or a cache, and aren't monitored."""
+"""There is room to monitor five variables of this size. The rest is assumed to be constant data or a cache."""
 
 
 def ask(
@@ -148,8 +148,8 @@ class Watch:
         """Call a function with this profiler installed."""
         if sys.getprofile() is not None:  # don't displace a profiler that is already running
             return call(*arguments)
-        collects = gc.isenabled()
-        gc.disable()  # finalizers and collector callbacks must not be blamed on the handler
+        if collects := gc.isenabled():  # or another thread is about to enable it, and must have the last word
+            gc.disable()  # finalizers and collector callbacks must not be blamed on the handler
         sys.setprofile(self)
         try:
             return call(*arguments)
@@ -193,7 +193,7 @@ def _unrepeatable(where: str, source: str) -> str:
 @lru_cache(maxsize=200)
 def _outside(kind: type) -> Reachable:
     """Return the small mutable objects outside a node that its class's handlers can reach."""
-    objects = Reachable(MOST_ENTRIES)
+    objects = Reachable(5 * MOST_ENTRIES, only_reads=True)
     objects.add("", kind)
     return objects
 

@@ -2,9 +2,7 @@
 
 import io
 import itertools
-import queue
 import sqlite3
-import threading
 from array import array
 from collections import OrderedDict, defaultdict, deque
 from dataclasses import dataclass, field, replace
@@ -104,10 +102,6 @@ CONTAINERS = {
     "bytes": (bytearray, lambda it: it.append(1), len),
     "array": (lambda: array("d"), lambda it: it.append(1), len),
     "text": (io.StringIO, lambda it: it.write("x"), lambda it: it.getvalue()),
-    "queue": (queue.Queue, lambda it: it.put(1), lambda it: it.get()),
-    "priorities": (queue.PriorityQueue, lambda it: it.put(1), lambda it: not it.empty() and it.get()),
-    "simple queue": (queue.SimpleQueue, lambda it: it.put(1), lambda it: it.get()),
-    "event": (threading.Event, lambda it: it.set(), lambda it: it.is_set()),
     "graph": (nx.Graph, lambda it: it.add_edge(1, 2), lambda it: it.has_edge(1, 2)),
     "method": (lambda: {}.setdefault, lambda it: it("x", 1), lambda it: it.__self__),
     "partial": (lambda: partial(set.add, set()), lambda it: it(1), lambda it: it.args[0]),
@@ -261,7 +255,6 @@ HARMLESS = {
     "defaults": (lambda: defaultdict(lambda: 1), lambda it: it["x"]),
     "log": (list, lambda it: it.append("x") or True),
     "histogram": (lambda: np.zeros(3), lambda it: np.add.at(it, 1, 1) or True),
-    "lock": (threading.Lock, lambda it: it.acquire() and not it.release()),
     "cache": (lambda: cache(lambda key: (key,)), lambda it: it(1)),
     "not a number": (lambda: [float("nan")], len),
 }
