@@ -155,7 +155,8 @@ class Game:
         self._begin()
 
     def _begin(self) -> None:
-        self.space = Told(self._nodes, Rules(names=tuple(self._nodes), **self._rules))
+        is_fifo = self._rules.get("messages") == "fifo"
+        self.space = Told(self._nodes, Rules(names=tuple(self._nodes), _loses_anywhere=is_fifo, **self._rules))
         self._initial, *others = self.space.initial()
         self._boots = [self._boot(state) for state in others]
         """The alternative initial states, such as those in which a node crashes while booting."""

@@ -214,15 +214,15 @@ class Play:
                         if number not in self._heard:
                             return number
                         found = number if found is None else found
-                if self._messages == "fifo":
+                if self._messages == "fifo" and (choice.event is not Kind.LOSE or self._nodes[target] is None):
                     break
         return latest if found is None else found
 
-    def _carry(self, choice: Choice, node: Node[Any, Any] | None) -> bool:
+    def _carry(self, choice: Choice, node: Node[Any, Any] | None, number: int | None = None) -> bool:
         """Deliver, lose or duplicate a message, and return whether that was possible."""
         if choice.source in self._liars:
             return self._lie(choice, node)
-        number = self._find(choice)
+        number = self._find(choice) if number is None else number
         is_set = self._messages == "set"
         if number is None or (node is None if choice.event is Kind.DELIVER else is_set):
             return False

@@ -344,6 +344,9 @@ def _explore_in_detail(nodes: Any, rules: Rules, claims: Claims, bounds: Bounds,
         return _explore_in_detail(nodes, replace(rules, record_history=True), claims, bounds, method)
     except OrderMattersError:
         return _explore_in_detail(nodes, replace(rules, _orders_history=True), claims, bounds, method)
+    if rules.messages == "fifo" and rules.losses != 0 and space.looks.at_messages and not rules._loses_anywhere:
+        # No node can tell whether a message was lost before its turn, but a claim that reads the channels can.
+        return _explore_in_detail(nodes, replace(rules, _loses_anywhere=True), claims, bounds, method)
     if rules._compares_every_field or not (ignored := space._ignored_fields()):
         return found
     # A field may have been excluded because it grows without bound, so the second search needs a tighter limit.

@@ -86,6 +86,7 @@ class Rules:
     _orders_history: bool = False
     _compares_every_field: bool = False
     _orders_sets: bool = False
+    _loses_anywhere: bool = False
     _shared: SharedState | None = field(default=None, compare=False, repr=False)
     """Where to record the calls of handlers, if the result is going to be examined for state outside the nodes."""
     _stalls: str = ""

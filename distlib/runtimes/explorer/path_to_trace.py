@@ -13,6 +13,7 @@ from typing import Any
 
 from distlib.runtimes._effects import UNCOUNTED
 from distlib.runtimes.choices import Choice
+from distlib.runtimes.equality import same
 from distlib.runtimes.explorer.state_space import Move, Space
 from distlib.runtimes.explorer.transitions import Reading, Result, _Pick
 from distlib.runtimes.manual_run import Play
@@ -77,7 +78,16 @@ def _follow(play: Play, space: Space, path: Sequence[int]) -> None:
 def _take(play: Play, space: Space, state: int, move: Move) -> None:
     if _stalls(move):
         play._stalled.add(space.names[move.node])
-    play.take(choice_of(space, state, move))
+    choice = choice_of(space, state, move)
+    if move.event is Kind.LOSE and space.rules._loses_anywhere:  # A choice can't say which of two duplicates is lost.
+        link = choice.source, choice.node
+        before = [number for number, each in play._flying.items() if each[:2] == link]
+        after = [each for each in space.in_flight(space.apply(state, move)) if each[:2] == link]
+        remainders = {lost: [play._flying[each] for each in before if each != lost] for lost in before}
+        lost = next(lost for lost in before if all(map(same, remainders[lost], after)))
+        play._carry(choice, play._nodes[choice.node], lost)
+    else:
+        play.take(choice)
     _end(play, space, move)
 
 

@@ -430,6 +430,9 @@ class Space:
                     continue
                 known.add(change)
             yield move
+        if self.rules._loses_anywhere and (self.rules.losses is None or self._left("losses", part)):
+            for message, removal in self._inbox(node, part, slice(1, None)):
+                yield Move(node, Kind.LOSE, message, None, False, removal + self._use("losses"))
 
     def _moves_up(self, node: int, number: int, part: int) -> Iterator[Move]:
         """Yield the possible moves of a node that is up."""
@@ -465,17 +468,16 @@ class Space:
             if removal:
                 yield Move(node, Kind.LOSE, message, None, True, removal)
 
-    def _inbox(self, node: int, part: int) -> Iterator[tuple[int, int]]:
+    def _inbox(self, node: int, part: int, positions: slice = slice(1)) -> Iterator[tuple[int, int]]:
         """Yield the number of each message that a node can receive next, with the delta that removes it.
 
-        The masked state contains only the messages addressed to this node.
+        The masked state contains only the messages addressed to this node. `positions` selects from each FIFO queue.
         """
         if self.network == "fifo":
-            for (_, target), place in list(self._links.items()):
-                queue = (part >> place) & FIELD
-                if target == node and queue:
-                    message, *later = self._queues.values[queue]
-                    yield message, (self._queues.number(tuple(later)) - queue) << place
+            for place in [place for (_, target), place in self._links.items() if target == node]:
+                queue = self._queues.values[number := (part >> place) & FIELD]
+                for at in range(len(queue))[positions]:
+                    yield queue[at], (self._queues.number(queue[:at] + queue[at + 1 :]) - number) << place
             return
         for message, _ in self._network_contents(part):
             yield message, 0 if self.network == "set" else -(1 << self._network_shift + message * COPY_BITS)
@@ -535,7 +537,7 @@ class Space:
         if target is None:
             raise ValueError(
                 f"{self.names[source]!r} sent {content!r} to {target_name!r}, which is not in `nodes`: "
-                f"the nodes are {', '.join(self.names)}"
+                f"the nodes are {', '.join(map(repr, self.names))}"
             )
         message = self._key((source, target, content))
         number = self._message_numbers.get(message)
