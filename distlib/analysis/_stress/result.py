@@ -39,7 +39,7 @@ class Findings:
 
     def __str__(self) -> str:
         missing = [f'"{name}" never happened.' for name in self.unwitnessed]
-        sentences = [self._failure] if self.violations else [*missing, f"Nothing failed in {self.tried}."]
+        sentences = [self._failure] if self._failure else [*missing, f"Nothing failed in {self.tried}."]
         return "\n".join(map(wrapped, [*sentences, *self._details, *self._notes, *self._warnings, *self._ending]))
 
     def __repr__(self) -> str:
