@@ -159,7 +159,8 @@ class Call:
                     f"a {model.name} can't return this result: {operation}, at {operation.invoked}"
                 ) from None
         self.seen = exact(self.seen)
-        self.looks = self.name in model.reads or self.seen is NO  # it is known to be read-only
+        self._is_built_in = getattr(self.does, "__module__", "") == __name__
+        self.looks = self.name in model.reads or (self.seen is NO and self._is_built_in)  # it is known to be read-only
         self.bit = self.waits = self.block = 0
         """Bit sets of calls: this call alone, the calls that must precede it, and the calls in its `Block`."""
         self.previous: list[Call] = []  # the same client's calls that completed at the instant when this one began
@@ -173,7 +174,16 @@ class Call:
 
     def after(self, state: Any) -> Any:
         """Return the state after this call, or UNSEEN if it would block or return the wrong result in `state`."""
-        after, result = self.does(state, *self.arguments) or (UNSEEN, UNSEEN)
+        if (step := self.does(state, *self.arguments)) is None:
+            return UNSEEN
+        if not self._is_built_in:
+            if not (isinstance(step, tuple | list) and len(step) == 2 and isinstance(step[0], Hashable)):
+                raise TypeError(f"the model's {self.name!r} must return (hashable state, result) or None, got {step!r}")
+            if self.looks and step[0] != state:
+                raise ValueError(f"the model's {self.name!r} is in `reads`, but changed {state!r} to {step[0]!r}")
+            if exact(step[1]) == self.seen:
+                return step[0]
+        after, result = step
         return after if UNSEEN in (self.seen, result) or result == self.seen else UNSEEN
 
 
