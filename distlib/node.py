@@ -483,7 +483,14 @@ class Node(ABC, Generic[MessageT, SavedT]):
                     f"Add parentheses to create one: `Send(…, {message.__name__}({fields}))`"
                 )
             raise NotImplementedError(f"{type(self).__name__} got {message!r} but has no {handler_of(type(message))}")
-        step: Step[Self] = handler(source, *values_of(message))
+        try:
+            step: Step[Self] = handler(source, *values_of(message))
+        except TypeError as error:
+            if error.__traceback__ and not error.__traceback__.tb_next:  # The handler was never entered.
+                parameters = ", ".join(["self", "source", *getattr(message, "__match_args__", ())])
+                signature = f"{handler_of(type(message))}({parameters})"
+                error.args = (f"{error}. A message's fields are passed one by one, so write `def {signature}`",)
+            raise
         return step
 
     def on_timer(self, name: Any) -> Step[Self]:
@@ -530,7 +537,7 @@ def require_nodes(nodes: Mapping[str, Any]) -> None:
         raise ValueError("`nodes` must name at least one node, got none")
     for name, node in nodes.items():
         if not isinstance(name, str) or not name or not isinstance(node, Node):
-            raise TypeError(f"`nodes` must map names to nodes, got {name!r}: {node!r}")
+            raise TypeError(f"`nodes` must map names to nodes, got {name!r}: {node!r}. A name is a non-empty string")
         require_value(f"node {name!r}", node)
 
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from enum import Enum
@@ -159,6 +160,10 @@ class Exploration:
         return f"the first {self.states:,} states of {self.instance}"
 
     @property
+    def _visited(self) -> str:
+        return re.sub(r"^(?:all|the first|the) (1 (timed )?state)s", r"\1", self.tried)
+
+    @property
     def _in_brief(self) -> str:
         """What was checked and assumed, in as few words as a claim's tick needs."""
         return _briefly(self.tried) + (self._fairness and f", assuming {self._fairness}")
@@ -209,7 +214,7 @@ class Exploration:
                 yield self.deeper
             return
         if self.verdict is Verdict.BOUNDS_REACHED:
-            yield f"Nothing fails in {self.tried}."
+            yield f"Nothing fails in {self._visited}."
             if self.after_loss == CUT_SHORT:
                 yield f"However, the search for what can happen after messages are lost stopped at {self.bound}."
             elif self.advice:
@@ -228,7 +233,7 @@ class Exploration:
             # `eventually_possible` claims come last, so the remark on message loss is read as applying to them.
             held = ", and ".join(_holding(kind, names) for kind, names in self.claims.items() if names)
             yield held + (", even if messages are lost." if self.after_loss else ".")
-        yield f"Explored {self.tried}."
+        yield f"Explored {self._visited}."
         if self.is_covered:
             yield "Every other reachable state matches one of these, but with fewer messages in flight."
 

@@ -207,7 +207,7 @@ class Host(Interpreter):
     def send(self, target: str, message: Any, number: int) -> None:
         """Send a message, or record its loss if the target can't be reached."""
         if target not in self.supervisor.nodes:
-            names = ", ".join(self.supervisor.nodes)
+            names = ", ".join(map(repr, self.supervisor.nodes))
             raise ValueError(
                 f"{self.name!r} sent {message!r} to {target!r}, which is not in `nodes`: the nodes are {names}"
             )

@@ -50,9 +50,9 @@ class TimedExploration(Exploration):
         elif self.verdict is Verdict.HOLDS:
             if held := ", and ".join(_holding(kind, names) for kind, names in self.claims.items() if names):
                 yield held + ("." if self.timing.horizon == inf else f" in the first {float(self.timing.horizon):g} s.")
-            yield f"Explored {self.tried}."
+            yield f"Explored {self._visited}."
         elif self.bound is not None:
-            yield f"Nothing fails in {self.tried}."
+            yield f"Nothing fails in {self._visited}."
             yield from (f'None of these states satisfies "{name}".' for name in self.unwitnessed)
             if self.stopped_by is Limit.MAX_STATES:
                 yield f"The search stopped before it had visited every state, so this proves nothing. {self.advice}"
