@@ -4,6 +4,8 @@ Python in the browser has only the standard library and this package. A page can
 histories, draw runs and simulate with constant message delays. Code that needs numpy runs only in a notebook, and the
 page tells the reader so. A page calls :func:`answer` and then :func:`look_back` to run a cell, and :func:`play` and
 :func:`look_ahead` to turn the cell's exploration into a game.
+
+Through `distlib._hooks`, this module caps the size of a search and keeps its latest result.
 """
 
 from __future__ import annotations

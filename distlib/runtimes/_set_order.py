@@ -6,6 +6,9 @@ are created during a loop over one. Any other use of such a set's order goes unn
 
 A set of numbers has the same order in every process. If two of its members collide, however, the order depends on
 which came first, so equal sets can differ. `_shared_state` notices that, and the model checker then keeps them apart.
+
+The simulator warns about effects that follow a set's order. A verdict does so only if the order could matter, as it
+does when a crash can cut a broadcast short.
 """
 
 from __future__ import annotations

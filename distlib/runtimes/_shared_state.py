@@ -9,6 +9,9 @@ them, or a claim, comes out differently.
 Afterwards the objects hold what the search left in them. Only those that are blamed get their original
 contents back, so that the next search finds the same fault. Whatever a repeated call does to an opaque object can't be
 undone, so a program that has a file or a connection gets few calls.
+
+One call of each shape is always repeated, and more if an object has changed. Their number is limited, so a dependence
+that shows in very few steps of a large search can escape.
 """
 
 from __future__ import annotations

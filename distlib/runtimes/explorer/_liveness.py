@@ -10,6 +10,10 @@ time the graph has doubled in size. It proves the claim only if no limit has cut
 A counter that grows forever, such as a ballot number, keeps every state distinct. A *view* hides it, and states with
 the same view are merged. The view may also hide something that matters, so a cycle through merged states is reported
 only after the real nodes have followed it `LAPS` times, and the absence of a cycle proves nothing.
+
+`_fairness` labels each transition with the obligations that it incurs and meets, and `_fair_cycles` looks for a cycle
+that meets them all. If a cycle keeps a busy node's timer waiting forever, the search starts again with that timer
+exempt from ``premature_timeouts=False``.
 """
 
 from __future__ import annotations

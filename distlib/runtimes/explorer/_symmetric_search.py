@@ -1,4 +1,8 @@
-"""A breadth-first search that visits one representative of each set of symmetric states."""
+"""A breadth-first search that visits one representative of each set of symmetric states.
+
+`_renaming` guesses how a permutation acts on a value, and `_symmetric_space` verifies the guess. If a counterexample
+needs a broadcast in an order that its sender doesn't use, `explore` starts again without the reduction.
+"""
 
 from __future__ import annotations
 

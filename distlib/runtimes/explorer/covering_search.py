@@ -16,6 +16,9 @@ reads. A step adds the same messages to both states, so their successors then ag
 after all messages in flight have been lost is also reachable without the loss, so goals are checked only after the
 loss.
 
+With ``covering=True`` this search runs first, and restarts whenever a claim asks for a new class of messages. Otherwise
+it takes over at `max_states`, and only if the claims ignore the messages in flight.
+
 Source: systems in which a larger state can simulate a smaller one are *well-structured*: Abdulla, Čerāns, Jonsson and
 Tsay, "General decidability theorems for infinite-state systems", LICS 1996.
 """
