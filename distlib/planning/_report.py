@@ -12,6 +12,7 @@ from typing import Any, NamedTuple, cast
 from distlib.planning import _places
 from distlib.planning._network import Pair
 from distlib.planning._outages.result import OutageReplay, designs, sampling_remarks, what_was_read
+from distlib.planning._outages.settings import in_toml
 from distlib.planning._round_trips import RoundTrip
 from distlib.planning._units import duration, rounded
 from distlib.planning.availability import _MAX_FLEXIBLE_REPLICAS, Downtime
@@ -215,7 +216,7 @@ def _replay_notes(plan: Plan) -> list[str]:
     """Return the doubts about a list of outages, and what its replay assumes."""
     if plan.replay is None:
         return []
-    warnings = [text for label, text in what_was_read(plan.replay) if label == "warning"]
+    warnings = [in_toml(text) for label, text in what_was_read(plan.replay) if label == "warning"]
     assumptions = (
         "The replay gives the time without a majority, as a mean over every placement of the replicas on the fleet. "
         "It leaves out failovers, and doesn't use this file's places, quorums or witnesses."
@@ -384,7 +385,8 @@ def as_text(plan: Plan, results: dict[str, Forecast]) -> str:
         widths = [0 if is_prose else width for width in others]
         lines = ["   ".join([row[0].ljust(first), *map(str.rjust, row[1:], widths)]) for row in rows]
         blocks.append("\n  ".join([title, *lines]))
-    return "\n\n".join([*blocks, *(textwrap.fill(note, _COLUMNS) for note in notes(plan))])
+    # A note of several lines offers settings, and TOML doesn't allow them to be wrapped.
+    return "\n\n".join([*blocks, *(note if "\n" in note else textwrap.fill(note, _COLUMNS) for note in notes(plan))])
 
 
 def as_data(plan: Plan, results: dict[str, Forecast]) -> dict[str, Any]:

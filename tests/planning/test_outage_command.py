@@ -47,6 +47,16 @@ def test_the_text_and_the_page_show_the_replay_and_keep_names_as_text(command):
     assert {"<script>, db2", "360"} <= {cell.get_text() for cell in page.select("td")}
 
 
+@pytest.mark.parametrize("down", ["down", """<b>it's "off": \\ ü"""], ids=["refusal", "warning"])
+def test_an_offered_setting_can_be_pasted_into_the_deployment_file(command, down):
+    first, second = PLAIN.splitlines()
+    (command.folder / "outages.csv").write_text(f"host,start,end,status\n{first},up\n{second},{down}", "utf-8")
+    _, text, errors = command.run(WITH_OUTAGES)
+    settings = [line for line in (text + errors).splitlines() if line.startswith("columns = ")]
+    minutes = [command.report(WITH_OUTAGES + line)["replay"]["minutes_per_year"] for line in settings]
+    assert minutes == pytest.approx([360, 0])
+
+
 def test_many_long_names_keep_the_report_narrow(command):
     rows = [
         f"database-{number}.east.example.org,2025-03-{number:02},2025-03-{number:02} 09:00" for number in range(1, 21)

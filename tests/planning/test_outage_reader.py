@@ -207,7 +207,8 @@ def test_a_row_that_makes_no_sense_is_named(row, reason):
 )
 def test_a_note_may_run_over_several_lines(saved, note):
     lines = saved("host,start,end,notes\n" + PLAIN.replace("\n", f',"{note}"\n'))
-    assert (lines["minutes"], lines.get("warning")) == (360, None)
+    assert lines["minutes"] == 360
+    assert "Check its quotes" in lines["warning"]
 
 
 def test_two_ditto_marks_that_swallow_a_row_get_a_warning(saved):
@@ -282,7 +283,7 @@ MORE_EVENTS = "Up,db1,2025-02-03 17:00:00,OK,1h,60\nPaused,db3,2025-02-03 08:00:
     ("text", "columns", "state"), [(INTERVALS, {}, "state"), (UPTIME_ROBOT + MORE_EVENTS, MONITORS, "Event")]
 )
 def test_the_advice_on_rows_that_are_not_outages_gives_the_right_result(saved, text, columns, state):
-    with pytest.raises(ValueError, match=f"both up and down.*set 'state' to '{state}'"):
+    with pytest.raises(ValueError, match=f'(?s)both up and down.*"state": "{state}"'):
         saved(text, columns=columns)
     lines = saved(text, columns=columns | {"state": state})
     assert (lines["minutes"], lines["rows that aren't outages"].lower()) == (360, "2, which say 'paused', 'up'")

@@ -4,7 +4,7 @@
 - `columns` finds the header, and decides which column holds what, with the help of `headings`.
 - `times`, `names` and `states` interpret the cells.
 - `events` pairs the failures in a log with their recoveries.
-- `history` combines those steps, and merges each server's overlapping outages.
+- `history` combines those steps, tries every other plausible reading, and merges each server's overlapping outages.
 - `replay` calculates the downtime.
 - `result` holds the one public function, and displays what it returns.
 - `settings` calls that function for the planning command.

@@ -1,17 +1,22 @@
-"""Find the header of a list of outages, and decide which column holds what, using the user's `columns` if given."""
+"""Find the header of a list of outages, decide which column holds what, and list the other plausible choices."""
 
 from __future__ import annotations
 
+import json
 import re
-from collections.abc import Collection, Mapping, Sequence
-from dataclasses import dataclass
+from collections import Counter
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from contextlib import suppress
+from dataclasses import dataclass, replace
+from functools import cached_property
+from itertools import filterfalse, permutations
 from typing import Any
 
 from distlib.planning._files import suggestion
-from distlib.planning._outages.headings import Positions, find_columns, unclear
+from distlib.planning._outages.headings import Positions, find_columns, holds_states, unclear
 from distlib.planning._outages.names import are_parts_of_one_name, words
 from distlib.planning._outages.sources import Row, Table
-from distlib.planning._outages.states import down_states, marks_events, mixes_up_and_down
+from distlib.planning._outages.states import Settings, marks_events, meanings
 from distlib.planning._outages.times import TimeFormat, has_no_value, unit_hours
 
 _ROLES = ("server", "start", "time", "end", "duration", "state")
@@ -20,25 +25,23 @@ _COMPLETE = ({"server", "start", "end"}, {"server", "start", "duration"}, {"serv
 
 @dataclass(frozen=True)
 class Layout:
-    """Where a row keeps its server and its times, and how to interpret them."""
+    """The rows below a header, the columns in which they keep their servers and times, and the user's `columns`."""
 
     header: Sequence[str]
+    rows: list[Row]
     positions: Positions
-    unit_hours: float | None  # of the durations if there are any, and otherwise of times that are plain numbers
+    settings: Settings
     joins_servers: bool
-    down_states: Collection[str]
-
-    def cells(self, row: Row, role: str) -> list[str]:
-        """Return a row's cells for a role."""
-        if len(row.cells) == 1:
-            raise ValueError("It isn't a CSV row with a server, a start and an end. Remove any text around the table.")
-        if len(row.cells) <= max(self.positions[role]):
-            raise ValueError(f"It has no cell for the {role}. A row needs a server, a start and an end, even if empty.")
-        return [row.cells[position] for position in self.positions[role]]
 
     def text(self, row: Row, role: str) -> str:
         """Return a row's cells for a role as one text, such as a date followed by a time of day."""
-        return " ".join(dict.fromkeys(self.cells(row, role))).strip()
+        return " ".join(dict.fromkeys([row.cells[position] for position in self.positions[role]])).strip()
+
+    @cached_property
+    def unit_hours(self) -> float | None:
+        """Return the unit of the durations if there are any, and otherwise of times that are plain numbers."""
+        names = self.settings.get("unit") or [self.header[each] for each in self.positions.get("duration", [])]
+        return unit_hours(words(str(names[0]))) if names else None
 
     def __str__(self) -> str:
         descriptions = []
@@ -48,39 +51,43 @@ class Layout:
         return ", ".join(descriptions)
 
 
-def choose_layout(table: Table, columns: Mapping[str, Any] | None, date_format: str | None) -> tuple[Layout, list[Row]]:
-    """Return the layout of a table, and the rows below its header."""
-    settings = _checked(columns)
-    header, rows = (table.header, table.rows) if table.header else _split_header(table.rows, date_format)
-    has_header = header is not None
-    header = header or [""] * max([3, *(len(row.cells) for row in rows)])
+def choose_layout(table: Table, columns: Mapping[str, Any] | None, date_format: str | None) -> Layout:
+    """Return the layout of a table."""
+    settings = _checked(columns or {})
+    headings, rows = (table.header, table.rows) if table.header else _split_header(table.rows, date_format)
+    header = headings or [""] * max([3, *(len(row.cells) for row in rows)])
     for row in rows:
         if any(row.cells[len(header) :]):
             raise ValueError(f"{row}, is longer than the header. Put quotes around a cell that contains the delimiter.")
-    values = [_values(rows, position) for position in range(len(header))]
+    values = [{*filterfalse(has_no_value, cells_in(rows, position))} for position in range(len(header))]
 
-    positions = {role: _positions(header, settings[role]) for role in _ROLES if role in settings}
+    positions = {role: _positions(header, settings[role]) for role in _ROLES if settings.get(role)}
     if positions.keys() <= {"state"}:
-        found = find_columns(header, values, positions.get("state")) if has_header else _default_columns(rows, values)
+        found = find_columns(header, values, positions.get("state")) if headings else _default_columns(rows, values)
         positions = found | positions
     elif not any(positions.keys() in (roles, roles | {"state"}) for roles in _COMPLETE):
         raise unclear(header, "`columns` needs a server, a start, and either an end or a duration")
-
+    if any(map(settings.get, ("state", "down", "up"))) and len(positions.get("state", [])) != 1:
+        raise unclear(header, "`columns` needs a single column as the 'state'")
     joins_servers = len(positions["server"]) > 1 and are_parts_of_one_name([values[i] for i in positions["server"]])
-    down = _down_states(header, rows, values, positions, settings.get("down"))
-    return Layout(header, positions, _unit_hours(header, positions, settings), joins_servers, down), rows
+    return Layout(header, rows, positions, settings, joins_servers)
 
 
-def _checked(columns: Mapping[str, Any] | None) -> dict[str, Any]:
-    if not columns:
-        return {}
+def _checked(columns: Mapping[str, Any]) -> Settings:
+    """Return each setting as a list. Only "state" and "up" mean something if they are empty."""
     if not isinstance(columns, Mapping):
         raise ValueError(f"`columns` must be a dictionary with the keys 'server', 'start' and 'end', got {columns!r}")
-    keys = (*_ROLES, "unit", "down")
-    for key in columns:
+    keys = (*_ROLES, "unit", "down", "up")
+    settings = {}
+    for key, value in columns.items():
         if key not in keys:
             raise ValueError(f"`columns` has the unknown key {key!r}. {suggestion(str(key), keys)}")
-    return {key: value for key, value in columns.items() if value is not None and _as_list(value)}
+        items = [*value] if isinstance(value, list | tuple | set | range) else [value]
+        if value is not None and (items or key in ("state", "up")):
+            settings[key] = items
+    if "unit" in settings and not unit_hours(words(str(settings["unit"]))):
+        raise ValueError(f"The 'unit' in `columns` must be 'ms', 's', 'min', 'h' or 'days', got {columns['unit']!r}")
+    return settings
 
 
 def _split_header(rows: list[Row], date_format: str | None) -> tuple[list[str] | None, list[Row]]:
@@ -102,20 +109,15 @@ def _is_time(cell: str, date_format: str | None) -> bool:
     return True
 
 
-def _values(rows: list[Row], position: int) -> set[str]:
-    """Return the different values in a column."""
-    cells = {row.cells[position] for row in rows if position < len(row.cells)}
-    return {cell for cell in cells if not has_no_value(cell)}
+def cells_in(rows: list[Row], position: int) -> Counter[str]:
+    """Count the different cells in a column."""
+    return Counter(row.cells[position] for row in rows if position < len(row.cells))
 
 
-def _as_list(setting: object) -> list[object]:
-    return [*setting] if isinstance(setting, list | tuple | set | range) else [setting]
-
-
-def _positions(header: Sequence[str], names: object) -> list[int]:
+def _positions(header: Sequence[str], names: list[object]) -> list[int]:
     """Return the positions of the columns that the user has named, or numbered from 1."""
     positions = []
-    for name in _as_list(names):
+    for name in names:
         found = [position for position, heading in enumerate(header) if name in (position + 1, heading)]
         found = found or [position for position, heading in enumerate(header) if words(str(name)) == words(heading)]
         if len(found) != 1:
@@ -128,39 +130,59 @@ def _default_columns(rows: list[Row], values: Sequence[Collection[str]]) -> Posi
     for row in rows:
         if any(row.cells[3:]):
             problem = f"Row {row.number} has more than a server, a start and an end, and there is no header above it"
+            if len(rows[0].cells) == 1:
+                problem += f". If row {rows[0].number} is the header, it and the rows have different delimiters"
             raise unclear(row.cells, problem)
     if marks_events(values[2]):
         return {"server": [0], "time": [1], "state": [2]}
     return {"server": [0], "start": [1], "end": [2]}
 
 
-def _unit_hours(header: Sequence[str], positions: Positions, settings: Mapping[str, Any]) -> float | None:
-    if "unit" not in settings:
-        return unit_hours(words(header[positions["duration"][0]])) if "duration" in positions else None
-    if hours := unit_hours(words(str(settings["unit"]))):
-        return hours
-    raise ValueError(f"The 'unit' in `columns` must be 'ms', 's', 'min', 'h' or 'days', got {settings['unit']!r}")
+def plausible_layouts(layout: Layout, times: TimeFormat) -> Iterator[Layout]:
+    """Yield every combination of times and states that the user's settings leave open. Some may not fit the rows."""
+    positions, settings = layout.positions, layout.settings
+    unused = [each for each in range(len(layout.header)) if not any(each in used for used in positions.values())]
+    states = {each: cells_in(layout.rows, each) for each in positions.get("state", [])}
+    for each in [] if "state" in settings else unused + positions.get("end", []):
+        cells = cells_in(layout.rows, each)
+        if holds_states(layout.header[each], cells, may_be_log="duration" in positions):
+            states[each] = cells
+
+    roles = [role for role in ("time", "start", "end") if role in positions]
+    shapes = [positions]
+    if "server" not in settings:
+        width = len(positions[roles[0]])  # A date may be followed by its time of day.
+        candidates = [[*range(each, each + width)] for each in unused]
+        earlier = [columns for columns in candidates if _is_earlier(layout, columns, roles[-1], times)]
+        choices = permutations([positions[role] for role in roles] + earlier, len(roles))
+        shapes = [positions | dict(zip(roles, choice, strict=True)) for choice in choices]
+    lacks_end = "start" in positions and {*positions.get("end", [])} <= states.keys()
+    if lacks_end and not {"start", "up"} <= settings.keys():
+        shapes = [{"server": shape["server"], "time": shape["start"]} for shape in shapes] + shapes
+
+    for shape in shapes:
+        keeps_unit = "unit" in settings and ("duration" in shape) == ("duration" in positions)
+        unit = {"unit": settings["unit"]} if keeps_unit else {}
+        if not shape.keys() & {"time", "state"}:
+            yield replace(layout, positions=shape, settings=unit | {"state": []})
+        for position, cells in states.items():
+            for lists in meanings(cells, settings, is_log="time" in shape):
+                yield replace(layout, positions=shape | {"state": [position]}, settings=unit | lists)
 
 
-def _down_states(
-    header: Sequence[str], rows: list[Row], values: Sequence[Collection[str]], positions: Positions, chosen: object
-) -> set[str]:
-    """Return the states that mean down. Without a column of states, check that every row can be an outage."""
-    if "state" in positions:
-        if len(positions["state"]) > 1:
-            raise unclear(header, "The 'state' must be a single column")
-        (position,) = positions["state"]
-        states = {row.cells[position] for row in rows if position < len(row.cells)}
-        wanted = None if chosen is None else [*map(str, _as_list(chosen))]
-        return down_states(states, wanted, is_log="time" in positions)
-    if chosen is not None:
-        raise ValueError(
-            "`columns` says which states mean 'down', so it also needs 'state', the column that holds them."
-        )
-    for number, (heading, cells) in enumerate(zip(header, values, strict=True), start=1):
-        if mixes_up_and_down(cells):
-            raise ValueError(
-                f"The column {heading or number!r} says both up and down, but every row would count as an outage. "
-                f"To keep only the rows that say down, set 'state' to {heading or number!r} in `columns`."
-            )
-    return set()
+def _is_earlier(layout: Layout, columns: list[int], role: str, times: TimeFormat) -> bool:
+    """Return whether, in a sample of the rows, some columns ever hold a time before that of a role."""
+    for row in layout.rows[:: len(layout.rows) // 1000 + 1]:
+        with suppress(ValueError, IndexError):
+            used, other = times.read(layout.text(row, role)), times.read(" ".join(row.cells[i] for i in columns))
+            if other.is_date == used.is_date and other.hours < used.hours:
+                return True
+    return False
+
+
+def as_setting(layout: Layout) -> str:
+    """Return a line of Python that selects a layout. A column without a heading of its own gets its number."""
+    names = [name if name and layout.header.count(name) == 1 else i + 1 for i, name in enumerate(layout.header)]
+    lists = {role: [names[each] for each in used] for role, used in layout.positions.items()} | layout.settings
+    columns = {key: items if len(items) != 1 or key in ("down", "up") else items[0] for key, items in lists.items()}
+    return f"columns = {json.dumps(columns, ensure_ascii=False)}"

@@ -1,15 +1,19 @@
 """Pair the failures in a log with their recoveries.
 
-A log may report a failure of a server that is already down. If it later reports a recovery for each of them, they are
-separate faults, and the server is down until the last one ends. Otherwise the log is repeating the server's state, as
-a periodic check or a reminder does, and the first recovery ends the outage.
+A log may report a failure of a server that is already down. If the two are separate faults, the server is down until
+each has had a recovery. If the log is repeating itself, as a periodic check does, the first recovery ends the outage.
 """
 
 from __future__ import annotations
 
 import math
-from collections import Counter
+from collections import defaultdict
+from itertools import pairwise
 from typing import NamedTuple
+
+_NAMED = "each of its failures has had a recovery, because a column tells its faults apart"
+_COUNTED = "each of its failures has had a recovery, because some server recovers twice. Delete any mere reminders"
+_REPEATED = "its next recovery, because the log seems to repeat states. If the faults differ, name them in a column"
 
 
 class Event(NamedTuple):
@@ -19,6 +23,7 @@ class Event(NamedTuple):
     server: str
     hours: float
     is_failure: bool
+    cells: list[str]
 
 
 class Outage(NamedTuple):
@@ -32,60 +37,51 @@ class Outage(NamedTuple):
 
 def pair_events(events: list[Event]) -> tuple[list[Outage], list[str]]:
     """Return the outages in a log, and warnings about any rows that didn't alternate."""
-    events = _in_order(events)
-    are_separate = _has_separate_faults(events)
-    outages, repeated, unmatched = [], [], []
-    first_failures: dict[str, Event] = {}
-    faults: Counter[str] = Counter()
-    for event in events:
-        server = event.server
-        if event.is_failure:
-            if faults[server]:
-                repeated.append(event.row)
-            first_failures.setdefault(server, event)
-            faults[server] += 1
-        elif not faults[server]:
-            unmatched.append(event.row)
-        else:
-            faults[server] = faults[server] - 1 if are_separate else 0
-            if not faults[server]:
-                failure = first_failures.pop(server)
-                outages.append(Outage(failure.row, server, failure.hours, event.hours))
-    outages += [Outage(failure.row, server, failure.hours, math.inf) for server, failure in first_failures.items()]
-
-    warnings = []
-    if repeated:
-        until = "each of its failures has had a recovery" if are_separate else "its next recovery"
-        warnings.append(
-            f"Failures of a server that was already down: {len(repeated):,}, such as row {repeated[0]}. "
-            f"The server counts as down until {until}."
-        )
-    if unmatched:
-        warnings.append(
-            f"Recoveries without an earlier failure: {len(unmatched):,}, such as row {unmatched[0]}. They are ignored."
-        )
-    return outages, warnings
+    is_newest_first = bool(events) and events[0].hours > events[-1].hours  # This orders simultaneous events.
+    logs = defaultdict(list)
+    for event in sorted(events[::-1] if is_newest_first else events, key=lambda event: event.hours):
+        logs[event.server].append(event)
+    usual_rule = _usual_rule([*logs.values()])
+    outages, odd_rows = [], defaultdict(list)
+    for server, log in logs.items():
+        rule = _NAMED if _names_its_faults(log) else usual_rule
+        failures: list[Event] = []
+        for event in log:
+            if event.is_failure:
+                if failures:
+                    odd_rows[f"A server that fails while already down counts as down until {rule}"].append(event.row)
+                failures.append(event)
+            elif not failures:
+                odd_rows["Recoveries without an earlier failure are ignored"].append(event.row)
+            elif len(failures) > 1 and rule != _REPEATED:
+                failures.pop()
+            else:
+                outages.append(Outage(failures[0].row, server, failures[0].hours, event.hours))
+                failures.clear()
+        if failures:
+            outages.append(Outage(failures[0].row, server, failures[0].hours, math.inf))
+    return outages, [f"{text}. Rows: {len(rows):,}, such as row {rows[0]}." for text, rows in sorted(odd_rows.items())]
 
 
-def _in_order(events: list[Event]) -> list[Event]:
-    """Sort events by time. Simultaneous events keep the log's order, which may be newest first."""
-    is_newest_first = bool(events) and events[0].hours > events[-1].hours
-    return sorted(events[::-1] if is_newest_first else events, key=lambda event: event.hours)
+def _names_its_faults(log: list[Event]) -> bool:
+    """Return whether, for each value of some column, such as a check's name, failures and recoveries come in pairs."""
+    for column in range(min(len(event.cells) for event in log)):
+        by_fault = sorted(log, key=lambda event: event.cells[column])
+        said = [(event.cells[column], event.is_failure) for event in by_fault]
+        if said == [(fault, is_failure) for fault, _ in said[::2] for is_failure in (True, False)]:
+            return True
+    return False
 
 
-def _has_separate_faults(events: list[Event]) -> bool:
-    """Return whether some server recovers twice in a row, although none recovers more often than it has failed."""
-    faults: Counter[str] = Counter()
-    has_just_recovered: dict[str, bool] = {}
-    recovers_twice = False
-    for event in events:
-        server = event.server
-        if event.is_failure:
-            faults[server] += 1
-        elif faults[server]:
-            faults[server] -= 1
-            recovers_twice |= has_just_recovered[server]
-        elif server in has_just_recovered:  # A server's first row may end an outage from before the log began.
-            return False
-        has_just_recovered[server] = not event.is_failure
-    return recovers_twice
+def _usual_rule(logs: list[list[Event]]) -> str:
+    """Count faults if some server recovers twice in a row, although none recovers more often than it has failed."""
+    rule = _REPEATED
+    for log in logs:
+        faults = int(log[0].is_failure)  # A server's first row may end an outage from before the log began.
+        for previous, event in pairwise(log):
+            faults += 1 if event.is_failure else -1
+            if faults < 0:
+                return _REPEATED
+            if not previous.is_failure and not event.is_failure:
+                rule = _COUNTED
+    return rule

@@ -7,7 +7,7 @@ from collections.abc import Collection, Sequence
 
 from distlib.planning._files import shortened
 from distlib.planning._outages.names import words
-from distlib.planning._outages.states import marks_events
+from distlib.planning._outages.states import marks_events, mixes_up_and_down, says_down
 
 Positions = dict[str, list[int]]
 """For each role, such as "server" or "start", the positions of its columns."""
@@ -37,6 +37,7 @@ _TIME_OF_DAY = re.compile(r"(?i)\d\d?:\d\d[\d:.+ -]*([ap]m|z|utc)?")
 def find_columns(header: Sequence[str], values: Sequence[Collection[str]], state: list[int] | None) -> Positions:
     """Return the columns for each role, given each column's different values and any column of states."""
     headings = [words(re.sub(r"\(.*\)", "", heading)) for heading in header]
+    headings = ["" if [position] == state else heading for position, heading in enumerate(headings)]
     fits = {role: _candidates(role, headings, values) for role in _PATTERNS}
     events = state or [position for position, cells in enumerate(values) if marks_events(cells)]
     events = events or [position for position, heading in enumerate(headings) if re.fullmatch(_STATE, heading)]
@@ -56,6 +57,16 @@ def find_columns(header: Sequence[str], values: Sequence[Collection[str]], state
             names = " and ".join(repr(header[position]) for position in positions) or "none"
             raise unclear(header, f"Expected exactly one column for the {role}, and found {names}")
     return _with_times_of_day(found, header, values)
+
+
+def holds_states(heading: str, cells: Collection[str], may_be_log: bool) -> bool:
+    """Return whether a column may say which rows are outages. In a log, any two words may do so."""
+    if not 2 <= len(cells) <= 30:
+        return mixes_up_and_down(cells)
+    is_flag = {cell.lower() for cell in cells} <= {"0", "1", "0.0", "1.0", "true", "false", "yes", "no"}
+    has_state = any(says_down(cell) is not None for cell in cells if " " not in cell) or marks_events(cells)
+    is_pair = may_be_log and len(cells) == 2 and not re.search(r"\d\d", " ".join(cells))
+    return is_flag or has_state or is_pair or bool(re.search(f"({_STATE})$", words(heading)))
 
 
 def unclear(header: Sequence[str], problem: str) -> ValueError:
@@ -90,22 +101,16 @@ def _holds_times_of_day(heading: str, cells: Collection[str]) -> bool:
     return bool(cells) and not re.search(_DURATION, heading) and all(map(_TIME_OF_DAY.fullmatch, cells))
 
 
-def _holds_bare_dates(cells: Collection[str]) -> bool:
-    return bool(cells) and not any(re.search(r":|\d{9}|\dT\d", cell) for cell in cells)
-
-
 def _with_times_of_day(found: Positions, header: Sequence[str], values: Sequence[Collection[str]]) -> Positions:
     """Join each column of bare dates to the times of day in the next column."""
     clocks = {each for each, heading in enumerate(header) if _holds_times_of_day(words(heading), values[each])}
-    joined = {
-        role: [position, position + 1]
-        for role, (position,) in found.items()
-        if role in ("start", "end", "time") and _holds_bare_dates(values[position])
-    }
+    joined = {}
+    for role, (position,) in found.items():
+        is_bare = not any(re.search(r":|\d{9}|\dT\d", cell) for cell in values[position])
+        if role in ("start", "end", "time") and values[position] and is_bare:
+            joined[role] = [position, position + 1]
     if not clocks or not joined:
         return found
     if {clock for _, clock in joined.values()} != clocks:
-        raise unclear(
-            header, "It isn't clear which time of day belongs to which date, so give both in a list, like [2, 3]"
-        )
+        raise unclear(header, "It isn't clear which time of day belongs to which date, so list both, like [2, 3]")
     return found | joined

@@ -4,29 +4,38 @@ from __future__ import annotations
 
 import math
 from collections import Counter
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Iterator, Mapping
+from contextlib import suppress
 from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
-from itertools import accumulate
+from functools import cache
+from itertools import accumulate, islice
 from typing import Any
 
-from distlib.planning._outages.columns import Layout, choose_layout
+from distlib.planning._outages.columns import Layout, as_setting, cells_in, choose_layout, plausible_layouts
 from distlib.planning._outages.events import Event, Outage, pair_events
-from distlib.planning._outages.names import check_joined_names, check_names, server_names
+from distlib.planning._outages.names import doubts_about_names, server_names
 from distlib.planning._outages.sources import Row, read_table
-from distlib.planning._outages.states import listed
+from distlib.planning._outages.states import known_states, listed, mixes_up_and_down
 from distlib.planning._outages.times import Time, TimeFormat, duration_hours, has_no_value
 
 _SPREADSHEET_DAYS = 36_526, 55_000  # the years 2000 to 2050
 _LETTERS_OF_NAMES = 60
+_DOUBT = "The result may be wrong, because a state is unclear, or an unused column may hold states or earlier times."
+_OFFER = """
+Paste the line that fits your file. With 'start', a row that says down is an outage, or every row if 'state' is [].
+With 'time', the rows are failures and recoveries. States that aren't listed are skipped.
+"""
+_TOO_SHORT = "A row needs cells for a server, a start and an end, even if empty. Remove any text around the table."
 _EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
 
 
 @dataclass(frozen=True)
 class History:
-    """The merged outages and the period, in hours, and labelled lines of text that say what was read."""
+    """The outages, merged and as read, and the period, in hours, and labelled lines of text that say what was read."""
 
     outages: list[tuple[str, float, float]]
+    unmerged: list[Outage]
     period: tuple[float, float]
     summary: list[tuple[str, str]]
 
@@ -37,41 +46,88 @@ def read_history(
     """Read a file, a data frame or an iterable, or raise a ValueError that says what is wrong with it."""
     _read_period(period, TimeFormat(date_format))  # A mistake in the period shouldn't wait for a long file.
     table = read_table(source)
-    layout, rows = choose_layout(table, columns, date_format)
-    has_unit_of_time = "duration" not in layout.positions
-    times = TimeFormat(date_format, layout.unit_hours if has_unit_of_time and layout.unit_hours else 1.0)
-    first, last = _read_period(period, times)
+    layout = choose_layout(table, columns, date_format)
+    limit = 200 if len(layout.rows) <= 50_000 else 10  # Each reading takes a pass over the rows.
+    layouts = [*islice(plausible_layouts(layout, TimeFormat(date_format)), limit)]
+    history, refusal = None, ""
+    try:
+        history = _read(layout, period, date_format)
+    except ValueError as error:
+        refusal = str(error)
 
-    reader = _RowReader(layout, times, (first.hours, last.hours))
-    for row in rows:
+    differs, is_contradicted = {}, False
+    for candidate in layouts if refusal or len(layouts) > 1 else []:
+        with suppress(ValueError):  # Offer only the readings that work.
+            other = _read(candidate, period, date_format)
+            differs[as_setting(candidate)] = not history or other.outages != history.outages
+            if history and "duration" in layout.positions:
+                is_missed_log = "time" in candidate.positions and "state" not in layout.positions
+                is_contradicted |= _explains_durations(other, history, is_missed_log)
+    settings = [setting for setting in differs if differs[setting] or not is_contradicted]
+    offer = _OFFER + "\n".join(settings) if settings else ""
+    if is_contradicted or not history:
+        raise ValueError((refusal or "The durations show that recoveries would count as starts of outages.") + offer)
+    doubts = [_DOUBT + offer] if any(differs.values()) or len(layouts) == limit else []
+    history.summary.extend(("warning", doubt) for doubt in (*table.warnings, *doubts))
+    return history
+
+
+def _explains_durations(other: History, history: History, is_log: bool) -> bool:
+    """Return whether nearly every duration is that of another reading's outage, which ends at a supposed start."""
+    rows = {(server, round(start, 2), round(end - start, 2)) for _, server, start, end in history.unmerged}
+    finished = {row for row in rows if 0 < row[2] < math.inf}
+    explained = {(server, round(end, 2), round(end - start, 2)) for _, server, start, end in other.unmerged}
+    if is_log:  # A log may give the duration with the failure instead.
+        explained |= {(server, round(start, 2), round(end - start, 2)) for _, server, start, end in other.unmerged}
+    may_be_chance = not is_log and len({hours for _, _, hours in finished}) == 1
+    return len(finished & explained) > 0.9 * len(finished) and not may_be_chance
+
+
+def _read(layout: Layout, period: Iterable[object], date_format: str | None) -> History:
+    times = TimeFormat(date_format, 1.0 if "duration" in layout.positions else layout.unit_hours or 1.0)
+    first, last = _read_period(period, times)
+    down, up = _states(layout)
+    is_log, has_dates = "time" in layout.positions, False
+    found, events, skipped = [], [], Counter[str]()
+    names = cache(server_names)
+    for row in layout.rows:
         try:
-            reader.read(row)
+            state = layout.text(row, "state") if "state" in layout.positions else None
+            if state is not None and state not in down and not (is_log and state in up):
+                skipped[state] += 1
+                continue
+            start, end_hours = _span(layout, row, times, (first, last))
+            has_dates |= start.is_date
+            for server in names(tuple(row.cells[i] for i in layout.positions["server"]), layout.joins_servers):
+                if is_log:
+                    events.append(Event(row.number, server, start.hours, state in down, row.cells))
+                else:
+                    found.append(Outage(row.number, server, start.hours, end_hours))
+        except IndexError:
+            raise ValueError(f"{row}: {_TOO_SHORT}") from None
         except ValueError as reason:
             raise ValueError(f"{row}: {reason}") from None
-    paired, doubts = pair_events(reader.events)
-    outages, outside = [], set()
-    for outage in reader.outages + paired:
-        if outage.end_hours < first.hours or outage.start_hours > last.hours:
-            outside.add(outage.row)
-        else:
-            outages.append(outage)
-    _check_outages(outages, outside)
-    check = check_joined_names if layout.joins_servers else check_names
-    check({outage.server for outage in outages})
+    found, doubts = pair_events(events) if is_log else (found, [])
+    outages = [outage for outage in found if first <= outage.end_hours and outage.start_hours <= last]
+    outside = {outage.row for outage in found if outage.end_hours < first or last < outage.start_hours}
+    if outside and not outages:
+        raise ValueError("Every row is outside the period. Check `period`.")
+    if outages and all(outage.start_hours == outage.end_hours for outage in outages):
+        raise ValueError("Every outage lasts zero hours. If a time takes two `columns`, list both, like [2, 3].")
 
     summary = [("columns used", str(layout))] if any(layout.header) else []
-    summary += _describe(outages, first.hours, last.hours, reader.has_dates)
+    summary += _describe(outages, first, last, has_dates)
     if outside:
         summary.append(("rows outside the period", f"{len(outside):,}, such as row {min(outside)}"))
-    if reader.skipped:
-        summary.append(("rows that aren't outages", f"{reader.skipped.total():,}, which say {listed(reader.skipped)}"))
-    if not reader.has_dates and layout.unit_hours is None:
-        doubts += _doubts_about_hours(outages, first.hours, last.hours)
-    summary += [("warning", warning) for warning in (*table.warnings, *doubts)]
-    return History(_merged(outages), (first.hours, last.hours), summary)
+    if skipped:
+        summary.append(("rows that aren't outages", f"{skipped.total():,}, which say {listed(skipped)}"))
+    if not has_dates and layout.unit_hours is None:
+        doubts += _doubts_about_hours(outages, first, last)
+    doubts += [*doubts_about_names({outage.server for outage in outages}, layout.joins_servers)][:5]
+    return History(_merged(outages), outages, (first, last), summary + [("warning", doubt) for doubt in doubts])
 
 
-def _read_period(period: Any, times: TimeFormat) -> tuple[Time, Time]:
+def _read_period(period: Any, times: TimeFormat) -> tuple[float, float]:
     if isinstance(period, str) or not hasattr(period, "__len__") or len(period) != 2:
         raise ValueError(f"`period` must be a start and an end, such as ['2025-01-01', '2026-01-01'], got {period!r}")
     try:
@@ -84,80 +140,57 @@ def _read_period(period: Any, times: TimeFormat) -> tuple[Time, Time]:
         raise ValueError(f"`period` is {period!r}: {reason}") from None
     if last.hours <= first.hours:
         raise ValueError(f"`period` must end after it starts, got {period!r}")
-    return first, last
+    return first.hours, last.hours
 
 
-class _RowReader:
-    """Collects the outages in a list, or the failures and recoveries in a log, row by row."""
-
-    def __init__(self, layout: Layout, times: TimeFormat, period: tuple[float, float]) -> None:
-        self.layout, self.times, self.period = layout, times, period
-        self.outages: list[Outage] = []
-        self.events: list[Event] = []
-        self.skipped: Counter[str] = Counter()
-        self.has_dates = False
-
-    def read(self, row: Row) -> None:
-        """Record one row."""
-        layout = self.layout
-        state = layout.text(row, "state") if "state" in layout.positions else None
-        if "time" in layout.positions:
-            time = self.times.read(layout.text(row, "time"))
-            self._check_time(time, time.hours)
-            is_failure = state in layout.down_states
-            self.events += [Event(row.number, server, time.hours, is_failure) for server in self._servers(row)]
-        elif state is None or state in layout.down_states:
-            start = self.times.read(layout.text(row, "start"))
-            end_hours = self._end_hours(row, start)
-            self._check_time(start, end_hours)
-            self.outages += [Outage(row.number, server, start.hours, end_hours) for server in self._servers(row)]
-        else:
-            self.skipped[state] += 1
-
-    def _servers(self, row: Row) -> list[str]:
-        return server_names(self.layout.cells(row, "server"), self.layout.joins_servers)
-
-    def _end_hours(self, row: Row, start: Time) -> float:
-        role = "end" if "end" in self.layout.positions else "duration"
-        text = self.layout.text(row, role)
-        if has_no_value(text):
-            return math.inf
-        if role == "duration":
-            return start.hours + duration_hours(text, self.layout.unit_hours)
-        end = self.times.read(text)
-        if start.is_date and not end.is_date:
-            raise ValueError(
-                "Its start is a date, but its end is a number. If that is a 'duration', say so in `columns`."
-            )
-        return end.hours
-
-    def _check_time(self, start: Time, end_hours: float) -> None:
-        if end_hours < start.hours:
-            raise ValueError("It ends before it starts. Leave the end empty if the outage is ongoing.")
-        if not start.is_date and (end_hours < self.period[0] or start.hours > self.period[1]):
-            raise ValueError(
-                "It is outside the period. Small numbers mean hours unless `columns` gives a 'unit', "
-                "so export a spreadsheet's day numbers as dates."
-            )
-        self.has_dates |= start.is_date
+def _states(layout: Layout) -> tuple[set[str], set[str]]:
+    """Return the states that mean down and up. Without a column of states, check that every row can be an outage."""
+    if "state" not in layout.positions:
+        for position, heading in enumerate([] if layout.settings.keys() & {"state", "end"} else layout.header):
+            if mixes_up_and_down(cells_in(layout.rows, position)):
+                raise ValueError(
+                    f"The column {heading or position + 1!r} says both up and down, but isn't the 'state'."
+                )
+        return set(), set()
+    states = set(cells_in(layout.rows, layout.positions["state"][0]))
+    down, up = known_states(states, layout.settings)
+    advice = f"The states are {listed(states)}. In `columns`, set 'down' and 'up' to lists of them."
+    if "time" in layout.positions and not layout.settings.keys() & {"down", "up"} and states - down - up:
+        raise ValueError(f"It isn't clear whether {listed(states - down - up)} marks a failure or a recovery. {advice}")
+    if states and (not down or (layout.settings.get("up") and not up)):
+        raise ValueError(f"No row says that a server is {'up' if down else 'down'}. {advice}")
+    return down, up if "up" in layout.settings else states - down
 
 
-def _check_outages(outages: list[Outage], outside: set[int]) -> None:
-    if outside and not outages:
-        raise ValueError("Every row is outside the period. Check `period`.")
-    if outages and all(outage.start_hours == outage.end_hours for outage in outages):
-        raise ValueError(
-            "Every outage lasts zero hours. If times of day have their own columns, "
-            "give each time in `columns` as a list of two columns, like [2, 3]."
-        )
+def _span(layout: Layout, row: Row, times: TimeFormat, period: tuple[float, float]) -> tuple[Time, float]:
+    """Return a row's start, and its end in hours. In a log, the two are equal."""
+    start = times.read(layout.text(row, "time" if "time" in layout.positions else "start"))
+    if "time" in layout.positions:
+        end_hours = start.hours
+    elif has_no_value(text := layout.text(row, "end" if "end" in layout.positions else "duration")):
+        end_hours = math.inf
+    elif "duration" in layout.positions:
+        end_hours = start.hours + duration_hours(text, layout.unit_hours)
+    else:
+        end_hours, is_date = times.read(text)
+        if start.is_date and not is_date:
+            raise ValueError("Its start is a date, but its end is a number. Is that a 'duration' or a 'state'?")
+    if end_hours < start.hours:
+        raise ValueError("It ends before it starts. Leave the end empty if the outage is ongoing.")
+    if not start.is_date and (end_hours < period[0] or start.hours > period[1]):
+        raise ValueError("It is outside the period. Numbers mean hours, so for day numbers, set 'unit' in `columns`.")
+    return start, end_hours
 
 
 def _describe(outages: list[Outage], first_hours: float, last_hours: float, has_dates: bool) -> list[tuple[str, str]]:
     """Say what was read, so that a misread file stands out."""
     servers = sorted({outage.server for outage in outages})
     ongoing = sum(outage.end_hours == math.inf for outage in outages)
+    lengths = accumulate(len(name) + len(", ") for name in servers)
+    shown = max(1, sum(length <= _LETTERS_OF_NAMES for length in lengths))
+    others = f" and {len(servers) - shown:,} more" if len(servers) > shown else ""
     lines = [
-        ("servers", _first_names(servers)),
+        ("servers", (", ".join(servers[:shown]) or "none") + others),
         ("outages", f"{len(outages):,} in {(last_hours - first_hours) / 24:,.1f} days ({ongoing:,} ongoing)"),
     ]
     if outages:
@@ -165,14 +198,6 @@ def _describe(outages: list[Outage], first_hours: float, last_hours: float, has_
         longest = max(outages, key=lambda outage: min(outage.end_hours, last_hours) - outage.start_hours)
         lines += [("first", _describe_outage(earliest, has_dates)), ("longest", _describe_outage(longest, has_dates))]
     return lines
-
-
-def _first_names(servers: list[str]) -> str:
-    """Return as many names as fit on a line, and count the others."""
-    lengths = accumulate(len(name) + len(", ") for name in servers)
-    shown = max(1, sum(length <= _LETTERS_OF_NAMES for length in lengths))
-    others = f" and {len(servers) - shown:,} more" if len(servers) > shown else ""
-    return (", ".join(servers[:shown]) or "none") + others
 
 
 def _describe_outage(outage: Outage, has_dates: bool) -> str:
@@ -184,16 +209,13 @@ def _describe_outage(outage: Outage, has_dates: bool) -> str:
     return f"{outage.server}, from {when}, {length}"
 
 
-def _doubts_about_hours(outages: list[Outage], first_hours: float, last_hours: float) -> list[str]:
+def _doubts_about_hours(outages: list[Outage], first_hours: float, last_hours: float) -> Iterator[str]:
     """Warn if plain numbers, which were read as hours, may have been days."""
     if _SPREADSHEET_DAYS[0] <= first_hours < last_hours < _SPREADSHEET_DAYS[1]:
-        return ["These times were read as hours. If they are a spreadsheet's day numbers, convert them to dates."]
+        yield "These times were read as hours. If they are a spreadsheet's day numbers, convert them to dates."
     latest_hours = max((outage.start_hours for outage in outages), default=first_hours)
     if len(outages) >= 10 and latest_hours - first_hours < (last_hours - first_hours) / 20:
-        return [
-            "Read as hours, all these times are at the start of the period. If they are days, set 'unit' in `columns`."
-        ]
-    return []
+        yield "Read as hours, all these times are early in the period. If they are days, set 'unit' in `columns`."
 
 
 def _merged(outages: list[Outage]) -> list[tuple[str, float, float]]:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import ast
 import re
 import unicodedata
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from contextlib import suppress
 from itertools import product
 
@@ -29,7 +29,7 @@ def server_names(cells: Sequence[str], are_parts: bool) -> list[str]:
     else:
         names = {name for each in names_by_cell for name in each}
     if not names:
-        raise ValueError("The server's name is missing. Fill it in, or delete every row that lacks one.")
+        raise ValueError("The server's name is missing. Fill it in. A listed record needs a 'name' or a 'title'.")
     return sorted(names)
 
 
@@ -56,27 +56,28 @@ def are_parts_of_one_name(columns: Sequence[Collection[str]]) -> bool:
 
     Columns that each name a server hold names of the same kind, such as db1 and db2.
     """
-    stems = [{_stem(cell.lower()) for cell in cells} - {""} for cells in columns]
+    stems = [{re.sub(r"[\d\W_]+", "", cell.lower()) for cell in cells} - {""} for cells in columns]
     return not set.intersection(*stems)
 
 
-def _stem(name: str) -> str:
-    return re.sub(r"[\d\W_]+", "", name)
-
-
-def check_joined_names(servers: Collection[str]) -> None:
-    """Refuse a cluster without a node if other rows name its nodes, because it may stand for all of them."""
+def doubts_about_names(servers: Collection[str], are_joined: bool) -> Iterator[str]:
+    """Yield a warning wherever a name may not be exactly one server. Refuse a name such as 'db3 db4' or 'db[3-4]'."""
+    hosts = {_host(name): name for name in sorted(servers)}
     for name in sorted(servers):
-        if (cluster := name.rpartition("/")[0]) in servers:
+        if are_joined and (cluster := name.rpartition("/")[0]) in servers:
             raise ValueError(f"Some rows name only {cluster!r}, but others name {name!r}. Fill in the missing parts.")
-
-
-def check_names(servers: Collection[str]) -> None:
-    """Refuse a name such as 'db3 db4' or 'db[3-4]', which may stand for several servers."""
-    for name in sorted(servers):
         parts = re.split(r" and |[\s/+&]+", name)
         stems = {re.sub(r"\d+", "", part) for part in parts}
-        are_alike = len(stems) == 1 and stems != {""}
-        is_list = len(parts) > 1 and (are_alike or all(part in servers for part in parts))
-        if is_list or name in ("all", "*") or re.search(r"\[\d+(-|$)", name):
+        are_alike = len(parts) > 1 and len(stems) == 1 and stems != {""}
+        if not are_joined and (are_alike or name in ("all", "*") or re.search(r"\[\d+(-|$)", name)):
             raise ValueError(f"{name!r} looks like several servers. List each of them, with commas in between.")
+        if len(parts) > 1 and all(part in servers for part in parts):
+            yield f"{name!r} counts as one server. If it is several, put commas between them."
+        elif (other := hosts.get(_host(re.split(r"[. ]|\b/", name)[0]), hosts[_host(name)])) != name:
+            yield f"{name!r} and {other!r} count as two servers. If they are one host, give it one name in every row."
+
+
+def _host(name: str) -> tuple[str, ...]:
+    """Return the words and numbers of a name, without any scheme, port or leading zeros."""
+    address = re.fullmatch(r"(?:\w+://)?(\[.*\]|[^:]*)(:\w+(/.*)?)?", name)
+    return tuple(re.findall(r"[^\W\d_]+|[1-9]\d*|0(?!\d)", address[1] if address else name))

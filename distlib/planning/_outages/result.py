@@ -71,8 +71,9 @@ def sampling_remarks(replay: OutageReplay) -> list[str]:
 
 def _tables(replay: OutageReplay) -> list[Table]:
     caption = ["Time without a majority, as a mean over every placement of the replicas.", *sampling_remarks(replay)]
+    read = [(label, line) for label, text in replay._summary for line in text.split("\n")]
     return [
-        distlib.table(replay._summary, ["item", "as read"], "What was read. Check it before you trust the results."),
+        distlib.table(read, ["item", "as read"], "What was read. Check it before you trust the results."),
         distlib.table(designs(replay), ["design", "minutes a year"], " ".join(caption)),
     ]
 
@@ -117,7 +118,8 @@ def replay_outages(
     columns : dict, optional
         Needed only if the headings are unclear. It maps "server", "start" and either "end" or "duration" to a heading,
         a column's number counted from 1, or a list of columns to join. A log has "server", "time" and "state" instead.
-        In a list of outages, "state" keeps only the rows that say down. "down" lists the states that mean down, and
+        In a list of outages, "state" keeps only the rows that say down, or every row if it is []. "down" and "up" list
+        the states that mean so, and the rest are skipped. Without "up", any other state in a log is a recovery.
         "unit" is that of the durations or, if there are none, of times that are plain numbers, including `period`.
     date_format : str, optional
         A format for `datetime.strptime`, such as "%d/%m/%Y %H:%M", if the dates aren't in ISO 8601.
@@ -137,7 +139,7 @@ def replay_outages(
     Raises
     ------
     ValueError
-        If the list is too large, or can't be read without a guess. The message names the row or the setting.
+        If the list is too large, is unclear or contradicts its reading. A lesser doubt is a warning in the result.
 
     Examples
     --------

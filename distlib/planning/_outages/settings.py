@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from pathlib import Path
 from typing import Any
 
@@ -42,7 +43,12 @@ def replay_table(table: Entry, replicas: int) -> OutageReplay:
         for name, entry in entries.items():
             if str(error).startswith(f"`{name}`"):
                 raise entry.error(str(error)) from None
-        raise InputError(path, str(error)) from None
+        raise InputError(path, in_toml(str(error))) from None
+
+
+def in_toml(message: str) -> str:
+    """Rewrite the settings that a message offers, from Python to TOML."""
+    return re.sub(r"(?m)^columns = .*", lambda line: re.sub(r'"(\w+)": ', r"\1 = ", line[0]), message)
 
 
 def _at_least(entry: Entry, lowest: int) -> int:

@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Collection, Iterator, Mapping
+from itertools import product
+from typing import Any
 
 from distlib.planning._files import shortened
 from distlib.planning._outages.names import words
 
+Settings = dict[str, list[Any]]
 _UP = {"up", "online", "available", "healthy", "operational", "ok", "running"}
 _DOWN = {"down", "offline", "unavailable", "unhealthy", "unreachable", "critical", "outage"}
 _FAILURE = _DOWN | {"fail", "failed", "failure", "fault", "crash", "crashed", "problem", "firing", "triggered"}
@@ -36,20 +39,31 @@ def marks_events(states: Collection[str]) -> bool:
     return len(states) <= 10 and {True, False} <= {says_down(state) for state in states}
 
 
-def down_states(states: Collection[str], chosen: Collection[str] | None, is_log: bool) -> set[str]:
-    """Return the states that mean down: those that the user has chosen, or else those that say so."""
-    advice = f"The states are {listed(states)}. In `columns`, set 'down' to a list of those that mean down."
-    if chosen is None:
-        down = {state for state in states if says_down(state)}
-        unknown = {state for state in states if says_down(state) is None}
-        if is_log and unknown:
-            raise ValueError(f"It isn't clear whether {listed(unknown)} marks a failure or a recovery. {advice}")
-    else:
-        wanted = {state.casefold() for state in chosen}
-        down = {state for state in states if state.casefold() in wanted}
-    if states and not down:
-        raise ValueError(f"No row says that a server is down. {advice}")
-    return down
+def known_states(states: Collection[str], settings: Settings) -> tuple[set[str], set[str]]:
+    """Return the states that mean down and those that mean up: as the user has listed them, or else as they say."""
+    chosen = {str(state).casefold(): key for key in ("up", "down") for state in settings.get(key, [])}
+    down = {state for state in states if chosen.get(state.casefold()) == "down"}
+    up = {state for state in states if chosen.get(state.casefold()) == "up"}
+    if "down" not in settings:
+        down = {state for state in states if says_down(state)} - up
+    if "up" not in settings:
+        up = {state for state in states if says_down(state) is False} - down
+    return down, up
+
+
+def meanings(states: Mapping[str, int], settings: Settings, is_log: bool) -> Iterator[Settings]:
+    """Yield the plausible settings of "down" and "up". All but the two commonest unclear states are treated alike."""
+    down, up = known_states(states, settings)
+    if "up" not in settings:  # "Down, was up" may be a failure, and in a list, so may "resolved".
+        up = {state for state in up if words(state) in _UP or (is_log and not _DOWN & {*words(state).split()})}
+    unclear = [] if {"down", "up"} <= settings.keys() else [*states.keys() - down - up]
+    unclear.sort(key=lambda state: (-states[state], state))
+    for choice in product(("skip", "up", "down") if is_log else ("skip", "down"), repeat=min(len(unclear), 3)):
+        lists = {"down": sorted(down), "up": sorted(up), "skip": []}
+        for number, state in enumerate(unclear):
+            lists[choice[min(number, 2)]].append(state)
+        if lists["down"] and (lists["up"] or not is_log):
+            yield {"down": lists["down"], "up": lists["up"]}
 
 
 def listed(states: Collection[str]) -> str:
