@@ -117,3 +117,46 @@ def test_a_list_of_intervals_that_also_reads_as_a_log_keeps_its_result():
     rows = table("time,host,event,duration; @10,a,Down,4h; @11,b,Down,1h; @12,b,Up,9h; @14,a,Up,7h")
     lines = report(rows, YEAR, columns={"state": "event"})
     assert (lines["minutes"], lines.get("warning")) == (60, None)
+
+
+@pytest.mark.parametrize("events", ["@10,a,opened,; @11,a,acked,; @12,a,closed,2h", "@10,a,503,; @12,a,200,2h"])
+def test_a_log_with_durations_is_noticed_whatever_its_states(events):
+    rows = table(f"time,host,what,duration; {events}; {events.replace(',a,', ',b,')}")
+    assert 120 in pasted(rows, refusal(rows, "recoveries would count"))
+
+
+def test_durations_in_whole_minutes_still_reveal_a_log():
+    events = "@10,a,PROBLEM,; @11,b,PROBLEM,; @12:00:25,a,RECOVERY,2h; @12:03:50,b,RECOVERY,63m"
+    refusal(table(f"time,host,event,duration; {events}"), "recoveries would count")
+
+
+def test_one_outage_that_ends_as_the_next_begins_is_no_reason_to_refuse_a_list():
+    rows = table("host,start,duration,cause; a,@10,2h,disk; a,@12,,power")
+    assert report(rows, YEAR)["minutes"] == 0
+
+
+def test_a_counter_of_attempts_does_not_name_faults():
+    rows = table("time,host,state,attempt; 1,a,DOWN,1; 2,a,DOWN,2; 3,a,UP,1; 4,a,UP,2; 1,c,UP,1; 2,c,UP,2")
+    assert report(rows, servers=1, replicas=1)["minutes"] == 120
+
+
+def test_a_list_need_not_contain_the_states_that_mean_up():
+    rows = table("host,start,end,state; a,1,3,DOWN; b,2,3,DOWN")
+    assert report(rows, columns={"state": "state", "up": "UP"})["minutes"] == 60
+
+
+@pytest.mark.parametrize(("up", "cause"), [([], "server is up"), (["UP", "down"], "both 'down' and 'up'")])
+def test_states_that_cannot_end_an_outage_are_refused(up, cause):
+    refusal(table("time,host,state; @10,a,DOWN; @12,a,UP"), cause, columns={"down": "DOWN", "up": up})
+
+
+@pytest.mark.parametrize("step", [1, -1])
+def test_a_healthy_server_does_not_reorder_simultaneous_events(step):
+    rows = table("a,10,DOWN; a,10,UP; a,12,DOWN; a,13,UP; c,8,UP")[::step]
+    assert report(rows, servers=1, replicas=1)["minutes"] == 60
+
+
+def test_a_healthy_server_that_decides_the_pairing_is_named():
+    rows = table("a,1,DOWN; a,2,DOWN; a,3,UP; a,4,UP; c,8,UP; c,9,UP")
+    assert "never fail, such as 'c'" in report(rows)["warning"]
+    assert "never fail" not in report(rows[:3] + rows[4:])["warning"]

@@ -33,9 +33,17 @@ class Layout:
     settings: Settings
     joins_servers: bool
 
+    def cells(self, row: Row, role: str) -> list[str]:
+        """Return a row's cells for a role."""
+        if len(row.cells) == 1:
+            raise ValueError("It isn't a CSV row with a server, a start and an end. Remove any text around the table.")
+        if len(row.cells) <= max(self.positions[role]):
+            raise ValueError(f"It has no cell for the {role}. A row needs a server, a start and an end, even if empty.")
+        return [row.cells[position] for position in self.positions[role]]
+
     def text(self, row: Row, role: str) -> str:
         """Return a row's cells for a role as one text, such as a date followed by a time of day."""
-        return " ".join(dict.fromkeys([row.cells[position] for position in self.positions[role]])).strip()
+        return " ".join(dict.fromkeys(self.cells(row, role))).strip()
 
     @cached_property
     def unit_hours(self) -> float | None:
@@ -87,6 +95,9 @@ def _checked(columns: Mapping[str, Any]) -> Settings:
             settings[key] = items
     if "unit" in settings and not unit_hours(words(str(settings["unit"]))):
         raise ValueError(f"The 'unit' in `columns` must be 'ms', 's', 'min', 'h' or 'days', got {columns['unit']!r}")
+    down, up = ({str(state).casefold() for state in settings.get(key, [])} for key in ("down", "up"))
+    if down & up:
+        raise ValueError(f"`columns` lists {min(down & up)!r} under both 'down' and 'up'. Remove it from one of them.")
     return settings
 
 
@@ -142,20 +153,8 @@ def plausible_layouts(layout: Layout, times: TimeFormat) -> Iterator[Layout]:
     """Yield every combination of times and states that the user's settings leave open. Some may not fit the rows."""
     positions, settings = layout.positions, layout.settings
     unused = [each for each in range(len(layout.header)) if not any(each in used for used in positions.values())]
-    states = {each: cells_in(layout.rows, each) for each in positions.get("state", [])}
-    for each in [] if "state" in settings else unused + positions.get("end", []):
-        cells = cells_in(layout.rows, each)
-        if holds_states(layout.header[each], cells, may_be_log="duration" in positions):
-            states[each] = cells
-
-    roles = [role for role in ("time", "start", "end") if role in positions]
-    shapes = [positions]
-    if "server" not in settings:
-        width = len(positions[roles[0]])  # A date may be followed by its time of day.
-        candidates = [[*range(each, each + width)] for each in unused]
-        earlier = [columns for columns in candidates if _is_earlier(layout, columns, roles[-1], times)]
-        choices = permutations([positions[role] for role in roles] + earlier, len(roles))
-        shapes = [positions | dict(zip(roles, choice, strict=True)) for choice in choices]
+    states = _columns_of_states(layout, unused)
+    shapes = [positions] if "server" in settings else _choices_of_times(layout, unused, times)
     lacks_end = "start" in positions and {*positions.get("end", [])} <= states.keys()
     if lacks_end and not {"start", "up"} <= settings.keys():
         shapes = [{"server": shape["server"], "time": shape["start"]} for shape in shapes] + shapes
@@ -168,6 +167,35 @@ def plausible_layouts(layout: Layout, times: TimeFormat) -> Iterator[Layout]:
         for position, cells in states.items():
             for lists in meanings(cells, settings, is_log="time" in shape):
                 yield replace(layout, positions=shape | {"state": [position]}, settings=unit | lists)
+
+
+def _columns_of_states(layout: Layout, unused: list[int]) -> dict[int, Counter[str]]:
+    """Return the cells of each column that may hold the states, by its position."""
+    positions = layout.positions
+    states = {each: cells_in(layout.rows, each) for each in positions.get("state", [])}
+    if "state" in layout.settings:
+        return states
+    # A log gives a duration with the failure or with the recovery, so many of its rows have none.
+    durations = cells_in(layout.rows, positions["duration"][0]) if "duration" in positions else Counter()
+    missing = sum(count for cell, count in durations.items() if not re.search("[1-9]", cell))
+    looks_like_log = missing > len(layout.rows) / 3
+    for position in unused + positions.get("end", []):
+        cells = cells_in(layout.rows, position)
+        may_mark_events = looks_like_log and 2 <= len(cells) <= 10
+        if may_mark_events or holds_states(layout.header[position], cells, may_be_log="duration" in positions):
+            states[position] = cells
+    return states
+
+
+def _choices_of_times(layout: Layout, unused: list[int], times: TimeFormat) -> list[Positions]:
+    """Return every way to choose the times among the columns in use and those that hold earlier times."""
+    roles = [role for role in ("time", "start", "end") if role in layout.positions]
+    used = [layout.positions[role] for role in roles]
+    width = len(used[0])  # A date may be followed by its time of day.
+    candidates = [[*range(each, each + width)] for each in unused]
+    earlier = [columns for columns in candidates if _is_earlier(layout, columns, roles[-1], times)]
+    choices = permutations(used + earlier, len(roles))
+    return [layout.positions | dict(zip(roles, choice, strict=True)) for choice in choices]
 
 
 def _is_earlier(layout: Layout, columns: list[int], role: str, times: TimeFormat) -> bool:

@@ -37,10 +37,7 @@ class Outage(NamedTuple):
 
 def pair_events(events: list[Event]) -> tuple[list[Outage], list[str]]:
     """Return the outages in a log, and warnings about any rows that didn't alternate."""
-    is_newest_first = bool(events) and events[0].hours > events[-1].hours  # This orders simultaneous events.
-    logs = defaultdict(list)
-    for event in sorted(events[::-1] if is_newest_first else events, key=lambda event: event.hours):
-        logs[event.server].append(event)
+    logs = _logs_by_server(events)
     usual_rule = _usual_rule([*logs.values()])
     outages, odd_rows = [], defaultdict(list)
     for server, log in logs.items():
@@ -60,15 +57,50 @@ def pair_events(events: list[Event]) -> tuple[list[Outage], list[str]]:
                 failures.clear()
         if failures:
             outages.append(Outage(failures[0].row, server, failures[0].hours, math.inf))
-    return outages, [f"{text}. Rows: {len(rows):,}, such as row {rows[0]}." for text, rows in sorted(odd_rows.items())]
+    warnings = [f"{text}. Rows: {len(rows):,}, such as row {rows[0]}." for text, rows in sorted(odd_rows.items())]
+    return outages, warnings + _doubts_about_healthy_servers([*logs.values()])
+
+
+def _logs_by_server(events: list[Event]) -> dict[str, list[Event]]:
+    """Sort each server's events by time. Simultaneous events keep the log's order, which may be newest first."""
+    logs = defaultdict(list)
+    for event in events:
+        logs[event.server].append(event)
+    elapsed_hours = sum(log[-1].hours - log[0].hours for log in logs.values() if _has_failure(log))
+    if events and not elapsed_hours:  # No failing server reveals the order.
+        elapsed_hours = events[-1].hours - events[0].hours
+    for log in logs.values():
+        if elapsed_hours < 0:
+            log.reverse()
+        log.sort(key=lambda event: event.hours)
+    return logs
+
+
+def _has_failure(log: list[Event]) -> bool:
+    return any(event.is_failure for event in log)
+
+
+def _doubts_about_healthy_servers(logs: list[list[Event]]) -> list[str]:
+    """Warn if healthy servers decide the pairing. They count because they may be the only sign of polling."""
+    healthy = [log[0].server for log in logs if len(log) > 1 and not _has_failure(log)]
+    failing = [log for log in logs if _has_failure(log)]
+    if not healthy or _usual_rule(failing) == _REPEATED or all(map(_names_its_faults, failing)):
+        return []
+    return [
+        f"Only servers that never fail, such as {healthy[0]!r}, suggest that the log repeats states. "
+        "If each failure needs its own recovery, the outages are too short, so delete those servers' rows."
+    ]
 
 
 def _names_its_faults(log: list[Event]) -> bool:
     """Return whether, for each value of some column, such as a check's name, failures and recoveries come in pairs."""
     for column in range(min(len(event.cells) for event in log)):
-        by_fault = sorted(log, key=lambda event: event.cells[column])
-        said = [(event.cells[column], event.is_failure) for event in by_fault]
-        if said == [(fault, is_failure) for fault, _ in said[::2] for is_failure in (True, False)]:
+        if [event.cells[column] for event in log[:2]] == ["1", "2"]:  # It may merely count a check's attempts.
+            continue
+        by_fault = defaultdict(list)
+        for event in log:
+            by_fault[event.cells[column]].append(event.is_failure)
+        if all(states == [True, False] * (len(states) // 2) for states in by_fault.values()):
             return True
     return False
 

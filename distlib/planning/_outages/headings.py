@@ -101,16 +101,22 @@ def _holds_times_of_day(heading: str, cells: Collection[str]) -> bool:
     return bool(cells) and not re.search(_DURATION, heading) and all(map(_TIME_OF_DAY.fullmatch, cells))
 
 
+def _holds_bare_dates(cells: Collection[str]) -> bool:
+    return bool(cells) and not any(re.search(r":|\d{9}|\dT\d", cell) for cell in cells)
+
+
 def _with_times_of_day(found: Positions, header: Sequence[str], values: Sequence[Collection[str]]) -> Positions:
     """Join each column of bare dates to the times of day in the next column."""
     clocks = {each for each, heading in enumerate(header) if _holds_times_of_day(words(heading), values[each])}
-    joined = {}
-    for role, (position,) in found.items():
-        is_bare = not any(re.search(r":|\d{9}|\dT\d", cell) for cell in values[position])
-        if role in ("start", "end", "time") and values[position] and is_bare:
-            joined[role] = [position, position + 1]
+    joined = {
+        role: [position, position + 1]
+        for role, (position,) in found.items()
+        if role in ("start", "end", "time") and _holds_bare_dates(values[position])
+    }
     if not clocks or not joined:
         return found
     if {clock for _, clock in joined.values()} != clocks:
-        raise unclear(header, "It isn't clear which time of day belongs to which date, so list both, like [2, 3]")
+        raise unclear(
+            header, "It isn't clear which time of day belongs to which date, so give both in a list, like [2, 3]"
+        )
     return found | joined

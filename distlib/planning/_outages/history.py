@@ -21,12 +21,12 @@ from distlib.planning._outages.times import Time, TimeFormat, duration_hours, ha
 
 _SPREADSHEET_DAYS = 36_526, 55_000  # the years 2000 to 2050
 _LETTERS_OF_NAMES = 60
+_ROUNDING_HOURS = 1 / 60  # Durations are often given in whole minutes.
 _DOUBT = "The result may be wrong, because a state is unclear, or an unused column may hold states or earlier times."
 _OFFER = """
 Paste the line that fits your file. With 'start', a row that says down is an outage, or every row if 'state' is [].
 With 'time', the rows are failures and recoveries. States that aren't listed are skipped.
 """
-_TOO_SHORT = "A row needs cells for a server, a start and an end, even if empty. Remove any text around the table."
 _EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
 
 
@@ -49,65 +49,81 @@ def read_history(
     layout = choose_layout(table, columns, date_format)
     limit = 200 if len(layout.rows) <= 50_000 else 10  # Each reading takes a pass over the rows.
     layouts = [*islice(plausible_layouts(layout, TimeFormat(date_format)), limit)]
-    history, refusal = None, ""
     try:
         history = _read(layout, period, date_format)
     except ValueError as error:
-        refusal = str(error)
+        settings = [as_setting(candidate) for candidate, _ in _readings(layouts, period, date_format)]
+        raise ValueError(f"{error}{_offer(settings)}") from None
 
-    differs, is_contradicted = {}, False
-    for candidate in layouts if refusal or len(layouts) > 1 else []:
-        with suppress(ValueError):  # Offer only the readings that work.
-            other = _read(candidate, period, date_format)
-            differs[as_setting(candidate)] = not history or other.outages != history.outages
-            if history and "duration" in layout.positions:
-                is_missed_log = "time" in candidate.positions and "state" not in layout.positions
-                is_contradicted |= _explains_durations(other, history, is_missed_log)
-    settings = [setting for setting in differs if differs[setting] or not is_contradicted]
-    offer = _OFFER + "\n".join(settings) if settings else ""
-    if is_contradicted or not history:
-        raise ValueError((refusal or "The durations show that recoveries would count as starts of outages.") + offer)
-    doubts = [_DOUBT + offer] if any(differs.values()) or len(layouts) == limit else []
-    history.summary.extend(("warning", doubt) for doubt in (*table.warnings, *doubts))
+    doubts = [*table.warnings]
+    if len(layouts) > 1:
+        settings, differs = _compare(layout, history, _readings(layouts, period, date_format))
+        if differs or len(layouts) == limit:
+            doubts.append(_DOUBT + _offer(settings))
+    history.summary.extend(("warning", doubt) for doubt in doubts)
     return history
+
+
+def _readings(
+    layouts: list[Layout], period: Iterable[object], date_format: str | None
+) -> Iterator[tuple[Layout, History]]:
+    """Yield each layout that fits the rows, with its history."""
+    for layout in layouts:
+        with suppress(ValueError):
+            yield layout, _read(layout, period, date_format)
+
+
+def _offer(settings: list[str]) -> str:
+    return _OFFER + "\n".join(dict.fromkeys(settings)) if settings else ""
+
+
+def _compare(layout: Layout, history: History, readings: Iterable[tuple[Layout, History]]) -> tuple[list[str], bool]:
+    """Return the readings' settings, and whether any differs from a history. Refuse a history that one contradicts."""
+    settings, differing = [], []
+    is_contradicted = False
+    for candidate, other in readings:
+        settings.append(as_setting(candidate))
+        if other.outages != history.outages:
+            differing.append(settings[-1])
+        if "duration" in layout.positions:
+            is_missed_log = "time" in candidate.positions and "state" not in layout.positions
+            is_contradicted |= _explains_durations(other, history, is_missed_log)
+    if is_contradicted:
+        raise ValueError("The durations show that recoveries would count as starts of outages." + _offer(differing))
+    return settings, bool(differing)
 
 
 def _explains_durations(other: History, history: History, is_log: bool) -> bool:
     """Return whether nearly every duration is that of another reading's outage, which ends at a supposed start."""
-    rows = {(server, round(start, 2), round(end - start, 2)) for _, server, start, end in history.unmerged}
-    finished = {row for row in rows if 0 < row[2] < math.inf}
-    explained = {(server, round(end, 2), round(end - start, 2)) for _, server, start, end in other.unmerged}
-    if is_log:  # A log may give the duration with the failure instead.
-        explained |= {(server, round(start, 2), round(end - start, 2)) for _, server, start, end in other.unmerged}
-    may_be_chance = not is_log and len({hours for _, _, hours in finished}) == 1
-    return len(finished & explained) > 0.9 * len(finished) and not may_be_chance
+    lengths = {}
+    for _, server, start, end in other.unmerged:
+        lengths[server, round(end, 2)] = end - start
+        if is_log:  # A log may give the duration with the failure instead.
+            lengths[server, round(start, 2)] = end - start
+    durations, explained = [], 0
+    for _, server, start, end in history.unmerged:
+        if start < end < math.inf:
+            durations.append(round(end - start, 2))
+            length = lengths.get((server, round(start, 2)), math.inf)
+            explained += abs(end - start - length) < min(_ROUNDING_HOURS, length / 10)
+    # One match may be chance, and so may equal durations beside a column that is earlier by a fixed time.
+    cases = len(durations) if is_log else len(set(durations))
+    return cases > 1 and explained > 0.9 * len(durations)
 
 
 def _read(layout: Layout, period: Iterable[object], date_format: str | None) -> History:
-    times = TimeFormat(date_format, 1.0 if "duration" in layout.positions else layout.unit_hours or 1.0)
+    """Return the history according to one layout, or raise a ValueError if the rows don't fit it."""
+    unit_hours = None if "duration" in layout.positions else layout.unit_hours
+    times = TimeFormat(date_format, unit_hours or 1.0)
     first, last = _read_period(period, times)
-    down, up = _states(layout)
-    is_log, has_dates = "time" in layout.positions, False
-    found, events, skipped = [], [], Counter[str]()
-    names = cache(server_names)
+    reader = _RowReader(layout, times, (first, last))
     for row in layout.rows:
         try:
-            state = layout.text(row, "state") if "state" in layout.positions else None
-            if state is not None and state not in down and not (is_log and state in up):
-                skipped[state] += 1
-                continue
-            start, end_hours = _span(layout, row, times, (first, last))
-            has_dates |= start.is_date
-            for server in names(tuple(row.cells[i] for i in layout.positions["server"]), layout.joins_servers):
-                if is_log:
-                    events.append(Event(row.number, server, start.hours, state in down, row.cells))
-                else:
-                    found.append(Outage(row.number, server, start.hours, end_hours))
-        except IndexError:
-            raise ValueError(f"{row}: {_TOO_SHORT}") from None
+            reader.read(row)
         except ValueError as reason:
             raise ValueError(f"{row}: {reason}") from None
-    found, doubts = pair_events(events) if is_log else (found, [])
+    paired, doubts = pair_events(reader.events)
+    found = reader.outages + paired
     outages = [outage for outage in found if first <= outage.end_hours and outage.start_hours <= last]
     outside = {outage.row for outage in found if outage.end_hours < first or last < outage.start_hours}
     if outside and not outages:
@@ -116,15 +132,45 @@ def _read(layout: Layout, period: Iterable[object], date_format: str | None) -> 
         raise ValueError("Every outage lasts zero hours. If a time takes two `columns`, list both, like [2, 3].")
 
     summary = [("columns used", str(layout))] if any(layout.header) else []
-    summary += _describe(outages, first, last, has_dates)
+    summary += _describe(outages, first, last, reader.has_dates)
     if outside:
         summary.append(("rows outside the period", f"{len(outside):,}, such as row {min(outside)}"))
-    if skipped:
-        summary.append(("rows that aren't outages", f"{skipped.total():,}, which say {listed(skipped)}"))
-    if not has_dates and layout.unit_hours is None:
+    if reader.skipped:
+        summary.append(("rows that aren't outages", f"{reader.skipped.total():,}, which say {listed(reader.skipped)}"))
+    if not reader.has_dates and layout.unit_hours is None:
         doubts += _doubts_about_hours(outages, first, last)
     doubts += [*doubts_about_names({outage.server for outage in outages}, layout.joins_servers)][:5]
     return History(_merged(outages), outages, (first, last), summary + [("warning", doubt) for doubt in doubts])
+
+
+class _RowReader:
+    """Collects the outages in a list, or the failures and recoveries in a log, row by row."""
+
+    def __init__(self, layout: Layout, times: TimeFormat, period: tuple[float, float]) -> None:
+        self.layout, self.times, self.period = layout, times, period
+        self.down, self.up = _states(layout)
+        self.server_names = cache(server_names)
+        self.outages: list[Outage] = []
+        self.events: list[Event] = []
+        self.skipped: Counter[str] = Counter()
+        self.has_dates = False
+
+    def read(self, row: Row) -> None:
+        """Record one row."""
+        layout = self.layout
+        is_log = "time" in layout.positions
+        state = layout.text(row, "state") if "state" in layout.positions else None
+        is_recovery = is_log and state in self.up
+        if state is not None and state not in self.down and not is_recovery:
+            self.skipped[state] += 1
+            return
+        start, end_hours = _span(layout, row, self.times, self.period)
+        self.has_dates |= start.is_date
+        for server in self.server_names(tuple(layout.cells(row, "server")), layout.joins_servers):
+            if is_log:
+                self.events.append(Event(row.number, server, start.hours, not is_recovery, row.cells))
+            else:
+                self.outages.append(Outage(row.number, server, start.hours, end_hours))
 
 
 def _read_period(period: Any, times: TimeFormat) -> tuple[float, float]:
@@ -146,8 +192,9 @@ def _read_period(period: Any, times: TimeFormat) -> tuple[float, float]:
 def _states(layout: Layout) -> tuple[set[str], set[str]]:
     """Return the states that mean down and up. Without a column of states, check that every row can be an outage."""
     if "state" not in layout.positions:
-        for position, heading in enumerate([] if layout.settings.keys() & {"state", "end"} else layout.header):
-            if mixes_up_and_down(cells_in(layout.rows, position)):
+        is_declared_list = "state" in layout.settings or "end" in layout.settings
+        for position, heading in enumerate(layout.header):
+            if not is_declared_list and mixes_up_and_down(cells_in(layout.rows, position)):
                 raise ValueError(
                     f"The column {heading or position + 1!r} says both up and down, but isn't the 'state'."
                 )
@@ -157,8 +204,10 @@ def _states(layout: Layout) -> tuple[set[str], set[str]]:
     advice = f"The states are {listed(states)}. In `columns`, set 'down' and 'up' to lists of them."
     if "time" in layout.positions and not layout.settings.keys() & {"down", "up"} and states - down - up:
         raise ValueError(f"It isn't clear whether {listed(states - down - up)} marks a failure or a recovery. {advice}")
-    if states and (not down or (layout.settings.get("up") and not up)):
-        raise ValueError(f"No row says that a server is {'up' if down else 'down'}. {advice}")
+    if states and not down:
+        raise ValueError(f"No row says that a server is down. {advice}")
+    if "time" in layout.positions and "up" in layout.settings and states - down and not up:
+        raise ValueError(f"No row says that a server is up. {advice}")
     return down, up if "up" in layout.settings else states - down
 
 
@@ -186,11 +235,8 @@ def _describe(outages: list[Outage], first_hours: float, last_hours: float, has_
     """Say what was read, so that a misread file stands out."""
     servers = sorted({outage.server for outage in outages})
     ongoing = sum(outage.end_hours == math.inf for outage in outages)
-    lengths = accumulate(len(name) + len(", ") for name in servers)
-    shown = max(1, sum(length <= _LETTERS_OF_NAMES for length in lengths))
-    others = f" and {len(servers) - shown:,} more" if len(servers) > shown else ""
     lines = [
-        ("servers", (", ".join(servers[:shown]) or "none") + others),
+        ("servers", _first_names(servers)),
         ("outages", f"{len(outages):,} in {(last_hours - first_hours) / 24:,.1f} days ({ongoing:,} ongoing)"),
     ]
     if outages:
@@ -198,6 +244,14 @@ def _describe(outages: list[Outage], first_hours: float, last_hours: float, has_
         longest = max(outages, key=lambda outage: min(outage.end_hours, last_hours) - outage.start_hours)
         lines += [("first", _describe_outage(earliest, has_dates)), ("longest", _describe_outage(longest, has_dates))]
     return lines
+
+
+def _first_names(servers: list[str]) -> str:
+    """Return as many names as fit on a line, and count the others."""
+    lengths = accumulate(len(name) + len(", ") for name in servers)
+    shown = max(1, sum(length <= _LETTERS_OF_NAMES for length in lengths))
+    others = f" and {len(servers) - shown:,} more" if len(servers) > shown else ""
+    return (", ".join(servers[:shown]) or "none") + others
 
 
 def _describe_outage(outage: Outage, has_dates: bool) -> str:

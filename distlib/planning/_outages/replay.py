@@ -9,10 +9,10 @@ from __future__ import annotations
 
 import math
 from collections import defaultdict
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from importlib import import_module
 from itertools import combinations, pairwise
-from typing import NamedTuple
+from typing import Any, NamedTuple, TypeVar
 
 import numpy as np
 from numpy.typing import NDArray
@@ -20,6 +20,7 @@ from numpy.typing import NDArray
 from distlib.planning.availability import HOURS_PER_YEAR
 
 _MINUTES_PER_YEAR = 60 * HOURS_PER_YEAR
+_Item = TypeVar("_Item")
 Spans = NDArray[np.float64]
 """One row for each outage, with its start and its end in hours."""
 
@@ -36,7 +37,6 @@ class Fleet:
     """A fleet's outages during a period. The outages of one server must not overlap."""
 
     def __init__(self, outages: Sequence[tuple[str, float, float]], period: tuple[float, float], servers: int) -> None:
-        self._stats = import_module("scipy.stats")  # It is too slow to load whenever a model imports this package.
         self.period, self.servers = period, servers
         numbers = {name: number for number, name in enumerate(sorted({name for name, _, _ in outages}))}
         self._owners = np.array([numbers[name] for name, _, _ in outages], dtype=int)
@@ -56,35 +56,33 @@ class Fleet:
     def independent_minutes(self, replicas: int) -> float:
         """Return the yearly downtime if servers were down just as often, but independently."""
         mean_down = np.average(np.arange(len(self._hours_with)), weights=self._hours_with)
-        return _MINUTES_PER_YEAR * float(self._stats.binom.sf(_tolerated(replicas), replicas, mean_down / self.servers))
+        return _MINUTES_PER_YEAR * float(_stats().binom.sf(_tolerated(replicas), replicas, mean_down / self.servers))
 
     def replayed_minutes(self, replicas: int) -> float:
         """Return the yearly downtime of a group whose members are never replaced."""
         servers_up = self.servers - np.arange(len(self._hours_with))
-        no_majority = self._stats.hypergeom.cdf(replicas // 2, self.servers, servers_up, replicas)
+        no_majority = _stats().hypergeom.cdf(replicas // 2, self.servers, servers_up, replicas)
         return _MINUTES_PER_YEAR * float(np.average(no_majority, weights=self._hours_with))
 
     def replaced_minutes(self, replicas: int, replace_after_hours: float, samples: int) -> Estimate:
         """Return the yearly downtime of a group that replaces a member once it has been down for a given time."""
-        from tqdm import tqdm  # The other models need nothing but numpy and scipy.
-
         before = self.replayed_minutes(replicas)
         if before == 0 or np.all(self._ends - self._starts <= replace_after_hours):
             return Estimate(before, before, before)
         placements = math.comb(self.servers, replicas)
         if placements <= samples:
-            groups = tqdm(combinations(range(self.servers), replicas), total=placements, delay=5, leave=False)
+            groups = _with_progress(combinations(range(self.servers), replicas), placements)
             hours = sum(self._group_hours_lost(group, replace_after_hours) for group in groups) / placements
             minutes = _MINUTES_PER_YEAR * hours / (self.period[1] - self.period[0])
             return Estimate(minutes, minutes, minutes)
 
         remaining = 0.0
-        for time, group in tqdm(self._sample_losses(replicas, samples), total=samples, delay=5, leave=False):
+        for time, group in _with_progress(self._sample_losses(replicas, samples), samples):
             spans, incidents = _incidents(self._spans_of(group))
             incident = spans[incidents == incidents[spans[:, 0] <= time][-1]]
             with_replacement = _hours_lost(incident, replicas, self.period, replace_after_hours)
             remaining += with_replacement / _hours_lost(incident, replicas, self.period, math.inf)
-        low, high = self._stats.binomtest(round(remaining), samples).proportion_ci()
+        low, high = _stats().binomtest(round(remaining), samples).proportion_ci()
         return Estimate(before * remaining / samples, before * float(low), before * float(high))
 
     def _spans_of(self, group: Sequence[int]) -> Spans:
@@ -103,7 +101,7 @@ class Fleet:
         generator = np.random.default_rng(1)
         fatal_counts = np.arange(_tolerated(replicas) + 1, replicas + 1)
         down_counts = np.arange(len(self._hours_with))[:, None]
-        probabilities = self._stats.hypergeom.pmf(fatal_counts, self.servers, down_counts, replicas)
+        probabilities = _stats().hypergeom.pmf(fatal_counts, self.servers, down_counts, replicas)
         weights = probabilities[self._down] * self._lengths[:, None]
         drawn = generator.choice(weights.size, samples, p=weights.ravel() / weights.sum())
         moments, columns = np.unravel_index(drawn, weights.shape)
@@ -113,6 +111,11 @@ class Fleet:
             failed_members = generator.choice(failed, count, replace=False)
             healthy_members = generator.choice(healthy, replicas - count, replace=False)
             yield time, (*failed_members, *healthy_members)
+
+
+def _stats() -> Any:
+    """Return `scipy.stats`, which takes too long to load whenever a model imports this package."""
+    return import_module("scipy.stats")
 
 
 def _tolerated(replicas: int) -> int:
@@ -152,3 +155,10 @@ def _hours_lost(spans: Spans, replicas: int, period: tuple[float, float], replac
         elif period[0] <= now < period[1]:
             lost += later - now
     return lost
+
+
+def _with_progress(items: Iterable[_Item], total: int) -> Iterator[_Item]:
+    """Show a progress bar on a terminal or in a notebook, once the loop has taken five seconds."""
+    from tqdm import tqdm  # The other models need nothing but numpy and scipy.
+
+    yield from tqdm(items, total=total, delay=5, leave=False)

@@ -91,7 +91,8 @@ def _from_items(items: list[Any]) -> Table:
 def _numbered(items: Iterable[Any]) -> list[Row]:
     rows = []
     for number, item in enumerate(items, start=1):
-        if any(cells := [*map(_text, item)] if _is_list(item) else [_text(item)]):
+        cells = [*map(_text, item)] if _is_list(item) else [_text(item)]
+        if any(cells):
             rows.append(Row(number, cells))
         if len(rows) > MAX_ROWS + 1:
             raise ValueError(_TOO_LONG.format(MAX_ROWS))
@@ -167,12 +168,18 @@ def _arrays_of_rows(record: dict[str, Any]) -> Iterator[tuple[str, list[Any]]]:
 def _from_csv(text: str) -> Table:
     declared = re.match(r'"?sep=(.)"?[\r\n]', text)
     delimiter = declared.group(1) if declared else _find_delimiter(text[:_SAMPLE_LETTERS])
-    for number, cells in enumerate(_parse(text, delimiter) if '"' in text else [], start=1):
-        lines = [line.split(delimiter) for cell in cells for line in cell.splitlines()[1:]]
-        if any(_LOOKS_LIKE_A_TIME.fullmatch(cell[:100]) for line in lines if len(line) > 2 for cell in line):
-            warning = f"Row {number} has a quoted cell with a line that looks like another row. Check its quotes."
-            return Table(_numbered(_parse(text, delimiter, strict=True)), warnings=(warning,))
+    if '"' in text:
+        for number, cells in enumerate(_parse(text, delimiter), start=1):
+            if any(_may_hide_a_row(cell, delimiter) for cell in cells):
+                warning = f"Row {number} has a quoted cell with a line that looks like another row. Check its quotes."
+                return Table(_numbered(_parse(text, delimiter, strict=True)), warnings=(warning,))
     return Table(_numbered(_parse(text, delimiter)))
+
+
+def _may_hide_a_row(cell: str, delimiter: str) -> bool:
+    """Return whether a later line of a cell has a time, and enough delimiters to be a row itself."""
+    rows = [line.split(delimiter) for line in cell.splitlines()[1:] if line.count(delimiter) >= 2]
+    return any(_LOOKS_LIKE_A_TIME.fullmatch(part[:100]) for row in rows for part in row)
 
 
 def _find_delimiter(text: str) -> str:

@@ -68,9 +68,12 @@ class TimeFormat:
                 return _from_date(datetime.fromisoformat(text.removesuffix("UTC").strip()))
         if not text:
             raise ValueError("The time is missing. Fill it in, or delete the row if it isn't an outage.")
+        problem = f"Can't read the time {shortened(text)!r}"
+        if self.date_format:
+            raise ValueError(f"{problem}, which doesn't fit the `date_format` {self.date_format!r}.")
         raise ValueError(
-            f"Can't read the time {shortened(text)!r}. Write hours (1234.5), a full Unix time or a date "
-            "(2025-03-01 14:30), or set a `date_format` that fits it, such as '%d/%m/%Y %H:%M'."
+            f"{problem}. Write hours (1234.5), a full Unix time or a date (2025-03-01 14:30), "
+            "or set `date_format`, for example to '%d/%m/%Y %H:%M'."
         )
 
 
@@ -81,7 +84,10 @@ def _from_date(date: datetime) -> Time:
 def _number(text: str) -> float:
     """Convert a number with a decimal point or a decimal comma."""
     if _AMBIGUOUS_COMMA.fullmatch(text):
-        raise ValueError(f"The comma in {text!r} could mark decimals or thousands. Write a point, or leave it out.")
+        raise ValueError(
+            f"The comma in {text!r} could mark decimals or thousands. "
+            f"Write {text.replace(',', '.')} or {text.replace(',', '')}."
+        )
     return float(text.replace(",", "."))
 
 
