@@ -4,29 +4,38 @@ from __future__ import annotations
 
 import math
 from collections import Counter
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Iterator, Mapping
+from contextlib import suppress
 from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
-from itertools import accumulate
+from functools import cache
+from itertools import accumulate, islice
 from typing import Any
 
-from distlib.planning._outages.columns import Layout, choose_layout
+from distlib.planning._outages.columns import Layout, as_setting, cells_in, choose_layout, plausible_layouts
 from distlib.planning._outages.events import Event, Outage, pair_events
-from distlib.planning._outages.names import check_joined_names, check_names, server_names
+from distlib.planning._outages.names import doubts_about_names, server_names
 from distlib.planning._outages.sources import Row, read_table
-from distlib.planning._outages.states import listed
+from distlib.planning._outages.states import known_states, listed, mixes_up_and_down
 from distlib.planning._outages.times import Time, TimeFormat, duration_hours, has_no_value
 
 _SPREADSHEET_DAYS = 36_526, 55_000  # the years 2000 to 2050
 _LETTERS_OF_NAMES = 60
+_ROUNDING_HOURS = 1 / 60  # Durations are often given in whole minutes.
+_DOUBT = "The result may be wrong, because a state is unclear, or an unused column may hold states or earlier times."
+_OFFER = """
+Paste the line that fits your file. With 'start', a row that says down is an outage, or every row if 'state' is [].
+With 'time', the rows are failures and recoveries. States that aren't listed are skipped.
+"""
 _EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
 
 
 @dataclass(frozen=True)
 class History:
-    """The merged outages and the period, in hours, and labelled lines of text that say what was read."""
+    """The outages, merged and as read, and the period, in hours, and labelled lines of text that say what was read."""
 
     outages: list[tuple[str, float, float]]
+    unmerged: list[Outage]
     period: tuple[float, float]
     summary: list[tuple[str, str]]
 
@@ -37,41 +46,134 @@ def read_history(
     """Read a file, a data frame or an iterable, or raise a ValueError that says what is wrong with it."""
     _read_period(period, TimeFormat(date_format))  # A mistake in the period shouldn't wait for a long file.
     table = read_table(source)
-    layout, rows = choose_layout(table, columns, date_format)
-    has_unit_of_time = "duration" not in layout.positions
-    times = TimeFormat(date_format, layout.unit_hours if has_unit_of_time and layout.unit_hours else 1.0)
-    first, last = _read_period(period, times)
+    layout = choose_layout(table, columns, date_format)
+    limit = 200 if len(layout.rows) <= 50_000 else 10  # Each reading takes a pass over the rows.
+    layouts = [*islice(plausible_layouts(layout, TimeFormat(date_format)), limit)]
+    try:
+        history = _read(layout, period, date_format)
+    except ValueError as error:
+        settings = [as_setting(candidate) for candidate, _ in _readings(layouts, period, date_format)]
+        raise ValueError(f"{error}{_offer(settings)}") from None
 
-    reader = _RowReader(layout, times, (first.hours, last.hours))
-    for row in rows:
+    doubts = [*table.warnings]
+    if len(layouts) > 1:
+        settings, differs = _compare(layout, history, _readings(layouts, period, date_format))
+        if differs or len(layouts) == limit:
+            doubts.append(_DOUBT + _offer(settings))
+    history.summary.extend(("warning", doubt) for doubt in doubts)
+    return history
+
+
+def _readings(
+    layouts: list[Layout], period: Iterable[object], date_format: str | None
+) -> Iterator[tuple[Layout, History]]:
+    """Yield each layout that fits the rows, with its history."""
+    for layout in layouts:
+        with suppress(ValueError):
+            yield layout, _read(layout, period, date_format)
+
+
+def _offer(settings: list[str]) -> str:
+    return _OFFER + "\n".join(dict.fromkeys(settings)) if settings else ""
+
+
+def _compare(layout: Layout, history: History, readings: Iterable[tuple[Layout, History]]) -> tuple[list[str], bool]:
+    """Return the readings' settings, and whether any differs from a history. Refuse a history that one contradicts."""
+    settings, differing = [], []
+    is_contradicted = False
+    for candidate, other in readings:
+        settings.append(as_setting(candidate))
+        if other.outages != history.outages:
+            differing.append(settings[-1])
+        if "duration" in layout.positions:
+            is_missed_log = "time" in candidate.positions and "state" not in layout.positions
+            is_contradicted |= _explains_durations(other, history, is_missed_log)
+    if is_contradicted:
+        raise ValueError("The durations show that recoveries would count as starts of outages." + _offer(differing))
+    return settings, bool(differing)
+
+
+def _explains_durations(other: History, history: History, is_log: bool) -> bool:
+    """Return whether nearly every duration is that of another reading's outage, which ends at a supposed start."""
+    lengths = {}
+    for _, server, start, end in other.unmerged:
+        lengths[server, round(end, 2)] = end - start
+        if is_log:  # A log may give the duration with the failure instead.
+            lengths[server, round(start, 2)] = end - start
+    durations, explained = [], 0
+    for _, server, start, end in history.unmerged:
+        if start < end < math.inf:
+            durations.append(round(end - start, 2))
+            length = lengths.get((server, round(start, 2)), math.inf)
+            explained += abs(end - start - length) < min(_ROUNDING_HOURS, length / 10)
+    # One match may be chance, and so may equal durations beside a column that is earlier by a fixed time.
+    cases = len(durations) if is_log else len(set(durations))
+    return cases > 1 and explained > 0.9 * len(durations)
+
+
+def _read(layout: Layout, period: Iterable[object], date_format: str | None) -> History:
+    """Return the history according to one layout, or raise a ValueError if the rows don't fit it."""
+    unit_hours = None if "duration" in layout.positions else layout.unit_hours
+    times = TimeFormat(date_format, unit_hours or 1.0)
+    first, last = _read_period(period, times)
+    reader = _RowReader(layout, times, (first, last))
+    for row in layout.rows:
         try:
             reader.read(row)
         except ValueError as reason:
             raise ValueError(f"{row}: {reason}") from None
     paired, doubts = pair_events(reader.events)
-    outages, outside = [], set()
-    for outage in reader.outages + paired:
-        if outage.end_hours < first.hours or outage.start_hours > last.hours:
-            outside.add(outage.row)
-        else:
-            outages.append(outage)
-    _check_outages(outages, outside)
-    check = check_joined_names if layout.joins_servers else check_names
-    check({outage.server for outage in outages})
+    found = reader.outages + paired
+    outages = [outage for outage in found if first <= outage.end_hours and outage.start_hours <= last]
+    outside = {outage.row for outage in found if outage.end_hours < first or last < outage.start_hours}
+    if outside and not outages:
+        raise ValueError("Every row is outside the period. Check `period`.")
+    if outages and all(outage.start_hours == outage.end_hours for outage in outages):
+        raise ValueError("Every outage lasts zero hours. If a time takes two `columns`, list both, like [2, 3].")
 
     summary = [("columns used", str(layout))] if any(layout.header) else []
-    summary += _describe(outages, first.hours, last.hours, reader.has_dates)
+    summary += _describe(outages, first, last, reader.has_dates)
     if outside:
         summary.append(("rows outside the period", f"{len(outside):,}, such as row {min(outside)}"))
     if reader.skipped:
         summary.append(("rows that aren't outages", f"{reader.skipped.total():,}, which say {listed(reader.skipped)}"))
     if not reader.has_dates and layout.unit_hours is None:
-        doubts += _doubts_about_hours(outages, first.hours, last.hours)
-    summary += [("warning", warning) for warning in (*table.warnings, *doubts)]
-    return History(_merged(outages), (first.hours, last.hours), summary)
+        doubts += _doubts_about_hours(outages, first, last)
+    doubts += [*doubts_about_names({outage.server for outage in outages}, layout.joins_servers)][:5]
+    return History(_merged(outages), outages, (first, last), summary + [("warning", doubt) for doubt in doubts])
 
 
-def _read_period(period: Any, times: TimeFormat) -> tuple[Time, Time]:
+class _RowReader:
+    """Collects the outages in a list, or the failures and recoveries in a log, row by row."""
+
+    def __init__(self, layout: Layout, times: TimeFormat, period: tuple[float, float]) -> None:
+        self.layout, self.times, self.period = layout, times, period
+        self.down, self.up = _states(layout)
+        self.server_names = cache(server_names)
+        self.outages: list[Outage] = []
+        self.events: list[Event] = []
+        self.skipped: Counter[str] = Counter()
+        self.has_dates = False
+
+    def read(self, row: Row) -> None:
+        """Record one row."""
+        layout = self.layout
+        is_log = "time" in layout.positions
+        state = layout.text(row, "state") if "state" in layout.positions else None
+        is_recovery = is_log and state in self.up
+        if state is not None and state not in self.down and not is_recovery:
+            self.skipped[state] += 1
+            return
+        start, end_hours = _span(layout, row, self.times, self.period)
+        self.has_dates |= start.is_date
+        for server in self.server_names(tuple(layout.cells(row, "server")), layout.joins_servers):
+            if is_log:
+                self.events.append(Event(row.number, server, start.hours, not is_recovery, row.cells))
+            else:
+                self.outages.append(Outage(row.number, server, start.hours, end_hours))
+
+
+def _read_period(period: Any, times: TimeFormat) -> tuple[float, float]:
     if isinstance(period, str) or not hasattr(period, "__len__") or len(period) != 2:
         raise ValueError(f"`period` must be a start and an end, such as ['2025-01-01', '2026-01-01'], got {period!r}")
     try:
@@ -84,72 +186,49 @@ def _read_period(period: Any, times: TimeFormat) -> tuple[Time, Time]:
         raise ValueError(f"`period` is {period!r}: {reason}") from None
     if last.hours <= first.hours:
         raise ValueError(f"`period` must end after it starts, got {period!r}")
-    return first, last
+    return first.hours, last.hours
 
 
-class _RowReader:
-    """Collects the outages in a list, or the failures and recoveries in a log, row by row."""
-
-    def __init__(self, layout: Layout, times: TimeFormat, period: tuple[float, float]) -> None:
-        self.layout, self.times, self.period = layout, times, period
-        self.outages: list[Outage] = []
-        self.events: list[Event] = []
-        self.skipped: Counter[str] = Counter()
-        self.has_dates = False
-
-    def read(self, row: Row) -> None:
-        """Record one row."""
-        layout = self.layout
-        state = layout.text(row, "state") if "state" in layout.positions else None
-        if "time" in layout.positions:
-            time = self.times.read(layout.text(row, "time"))
-            self._check_time(time, time.hours)
-            is_failure = state in layout.down_states
-            self.events += [Event(row.number, server, time.hours, is_failure) for server in self._servers(row)]
-        elif state is None or state in layout.down_states:
-            start = self.times.read(layout.text(row, "start"))
-            end_hours = self._end_hours(row, start)
-            self._check_time(start, end_hours)
-            self.outages += [Outage(row.number, server, start.hours, end_hours) for server in self._servers(row)]
-        else:
-            self.skipped[state] += 1
-
-    def _servers(self, row: Row) -> list[str]:
-        return server_names(self.layout.cells(row, "server"), self.layout.joins_servers)
-
-    def _end_hours(self, row: Row, start: Time) -> float:
-        role = "end" if "end" in self.layout.positions else "duration"
-        text = self.layout.text(row, role)
-        if has_no_value(text):
-            return math.inf
-        if role == "duration":
-            return start.hours + duration_hours(text, self.layout.unit_hours)
-        end = self.times.read(text)
-        if start.is_date and not end.is_date:
-            raise ValueError(
-                "Its start is a date, but its end is a number. If that is a 'duration', say so in `columns`."
-            )
-        return end.hours
-
-    def _check_time(self, start: Time, end_hours: float) -> None:
-        if end_hours < start.hours:
-            raise ValueError("It ends before it starts. Leave the end empty if the outage is ongoing.")
-        if not start.is_date and (end_hours < self.period[0] or start.hours > self.period[1]):
-            raise ValueError(
-                "It is outside the period. Small numbers mean hours unless `columns` gives a 'unit', "
-                "so export a spreadsheet's day numbers as dates."
-            )
-        self.has_dates |= start.is_date
+def _states(layout: Layout) -> tuple[set[str], set[str]]:
+    """Return the states that mean down and up. Without a column of states, check that every row can be an outage."""
+    if "state" not in layout.positions:
+        is_declared_list = "state" in layout.settings or "end" in layout.settings
+        for position, heading in enumerate(layout.header):
+            if not is_declared_list and mixes_up_and_down(cells_in(layout.rows, position)):
+                raise ValueError(
+                    f"The column {heading or position + 1!r} says both up and down, but isn't the 'state'."
+                )
+        return set(), set()
+    states = set(cells_in(layout.rows, layout.positions["state"][0]))
+    down, up = known_states(states, layout.settings)
+    advice = f"The states are {listed(states)}. In `columns`, set 'down' and 'up' to lists of them."
+    if "time" in layout.positions and not layout.settings.keys() & {"down", "up"} and states - down - up:
+        raise ValueError(f"It isn't clear whether {listed(states - down - up)} marks a failure or a recovery. {advice}")
+    if states and not down:
+        raise ValueError(f"No row says that a server is down. {advice}")
+    if "time" in layout.positions and "up" in layout.settings and states - down and not up:
+        raise ValueError(f"No row says that a server is up. {advice}")
+    return down, up if "up" in layout.settings else states - down
 
 
-def _check_outages(outages: list[Outage], outside: set[int]) -> None:
-    if outside and not outages:
-        raise ValueError("Every row is outside the period. Check `period`.")
-    if outages and all(outage.start_hours == outage.end_hours for outage in outages):
-        raise ValueError(
-            "Every outage lasts zero hours. If times of day have their own columns, "
-            "give each time in `columns` as a list of two columns, like [2, 3]."
-        )
+def _span(layout: Layout, row: Row, times: TimeFormat, period: tuple[float, float]) -> tuple[Time, float]:
+    """Return a row's start, and its end in hours. In a log, the two are equal."""
+    start = times.read(layout.text(row, "time" if "time" in layout.positions else "start"))
+    if "time" in layout.positions:
+        end_hours = start.hours
+    elif has_no_value(text := layout.text(row, "end" if "end" in layout.positions else "duration")):
+        end_hours = math.inf
+    elif "duration" in layout.positions:
+        end_hours = start.hours + duration_hours(text, layout.unit_hours)
+    else:
+        end_hours, is_date = times.read(text)
+        if start.is_date and not is_date:
+            raise ValueError("Its start is a date, but its end is a number. Is that a 'duration' or a 'state'?")
+    if end_hours < start.hours:
+        raise ValueError("It ends before it starts. Leave the end empty if the outage is ongoing.")
+    if not start.is_date and (end_hours < period[0] or start.hours > period[1]):
+        raise ValueError("It is outside the period. Numbers mean hours, so for day numbers, set 'unit' in `columns`.")
+    return start, end_hours
 
 
 def _describe(outages: list[Outage], first_hours: float, last_hours: float, has_dates: bool) -> list[tuple[str, str]]:
@@ -184,16 +263,13 @@ def _describe_outage(outage: Outage, has_dates: bool) -> str:
     return f"{outage.server}, from {when}, {length}"
 
 
-def _doubts_about_hours(outages: list[Outage], first_hours: float, last_hours: float) -> list[str]:
+def _doubts_about_hours(outages: list[Outage], first_hours: float, last_hours: float) -> Iterator[str]:
     """Warn if plain numbers, which were read as hours, may have been days."""
     if _SPREADSHEET_DAYS[0] <= first_hours < last_hours < _SPREADSHEET_DAYS[1]:
-        return ["These times were read as hours. If they are a spreadsheet's day numbers, convert them to dates."]
+        yield "These times were read as hours. If they are a spreadsheet's day numbers, convert them to dates."
     latest_hours = max((outage.start_hours for outage in outages), default=first_hours)
     if len(outages) >= 10 and latest_hours - first_hours < (last_hours - first_hours) / 20:
-        return [
-            "Read as hours, all these times are at the start of the period. If they are days, set 'unit' in `columns`."
-        ]
-    return []
+        yield "Read as hours, all these times are early in the period. If they are days, set 'unit' in `columns`."
 
 
 def _merged(outages: list[Outage]) -> list[tuple[str, float, float]]:

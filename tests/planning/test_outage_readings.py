@@ -1,0 +1,162 @@
+"""If a file has another plausible reading, the reader says so, and offers settings that work."""
+
+from ast import literal_eval
+
+import pytest
+
+from tests.planning.outage_lists import YEAR, report
+
+
+def table(text):
+    """Return rows that are separated by semicolons, and in which @10 stands for ten o'clock on one day."""
+    return [row.strip().split(",") for row in text.replace("@", "2025-03-01T").split(";")]
+
+
+def pasted(rows, message):
+    """Return the minutes that each offered setting gives, and check that it leaves no choice open."""
+    settings = [literal_eval(line) for line in str(message).split("\ncolumns = ")[1:]]
+    reports = [report(rows, YEAR, columns=columns) for columns in settings]
+    assert "columns = " not in str(reports)
+    return [lines["minutes"] for lines in reports]
+
+
+def refusal(rows, cause, **settings):
+    with pytest.raises(ValueError, match=cause) as error:
+        report(rows, YEAR, **settings)
+    return error.value
+
+
+@pytest.mark.parametrize(("down", "up"), [("PROBLEM", "RECOVERY"), ("Down", "Up"), (0, 1), ("Störung", "Behoben")])
+@pytest.mark.parametrize(("before", "after"), [("", "2h"), ("2h", "")])
+def test_recoveries_with_a_column_of_durations_are_not_outages(down, up, before, after):
+    events = [f"@10,{host},{down},{before}; @12,{host},{up},{after}" for host in "ab"]
+    rows = table(";".join(["time,host,what,duration", *events]))
+    assert 120 in pasted(rows, refusal(rows, "recoveries would count|both up and down"))
+
+
+def test_a_list_of_open_and_resolved_problems_keeps_its_result():
+    rows = table("time,host,status,duration; @10,a,PROBLEM,4h; @11,b,RESOLVED,1h")
+    lines = report(rows, YEAR)
+    assert lines["minutes"] == 60
+    assert 60 in pasted(rows, lines["warning"])
+
+
+def test_a_restart_is_not_the_start():
+    rows = table("node,failed_at,restarted_at,downtime_minutes; a,@10,@14,240; b,@11,@12,60")
+    assert pasted(rows, refusal(rows, "recoveries would count")) == [60]
+
+
+def test_an_unused_column_of_earlier_times_gets_a_warning():
+    rows = table("node,noticed,start,duration; a,@08,@10,2h; b,@09,@11,2h")
+    lines = report(rows, YEAR)
+    assert (lines["minutes"], pasted(rows, lines["warning"])) == (60, [60, 60])
+
+
+def test_an_acknowledgement_is_skipped_once_the_states_that_mean_up_are_listed():
+    rows = table("time,host,state; @09,a,DOWN; @10,a,ACK; @11,b,DOWN; @14,a,UP; @15,b,UP")
+    assert pasted(rows, refusal(rows, "'ACK' marks")) == [180, 0, 180]
+    assert pasted(rows, report(rows, YEAR, columns={"down": "DOWN"})["warning"]) == [180, 0, 180]
+    lines = report(rows, YEAR, columns={"down": "down", "up": "up"})
+    assert (lines["minutes"], lines["rows that aren't outages"]) == (180, "1, which say 'ACK'")
+    refusal(rows, "No row says that a server is up", columns={"up": "pu"})
+
+
+@pytest.mark.parametrize("state", ["Not responding", "DOWN (no ping)", "Outage resolved"])
+def test_a_state_that_may_mean_down_is_not_dropped_silently(state):
+    rows = table(f"host,start,end,state; a,@10,@14,DOWN; b,@11,@12,{state}")
+    assert pasted(rows, report(rows, YEAR, columns={"state": "state"})["warning"]) == [0, 60]
+
+
+@pytest.mark.parametrize(("check", "minutes"), [("disk", 240), ("ping", 120)])
+def test_a_healthy_server_does_not_cut_short_faults_that_have_names(check, minutes):
+    faults = f"@10,a,ping,DOWN; @11,a,{check},DOWN; @12,a,ping,OK; @14,a,{check},OK"
+    rows = table(f"time,host,check,state; {faults}; @20,c,ping,OK; @21,c,ping,OK")
+    assert report(rows, YEAR, servers=1, replicas=1)["minutes"] == minutes
+
+
+@pytest.mark.parametrize(
+    "names", ["db1:9100 db1:9187", "db1 db1.example.org", "db-01 db1", "https://db1/health db1", "10.0.0.1 10.0.0.1:80"]
+)
+def test_two_names_that_may_be_one_host_get_a_warning(names):
+    assert "one host" in report([(name, 1, 5) for name in names.split()])["warning"]
+
+
+@pytest.mark.parametrize("names", ["db1 db10", "db1.east db1.west", "10.0.1.11 10.0.11.1", "fe80::1:1 fe80::1:2"])
+def test_different_hosts_get_no_warning(names):
+    assert "warning" not in report([(name, 1, 5) for name in names.split()])
+
+
+def test_every_row_can_count_whatever_the_present_status():
+    rows = table("host,start,end,current_status; a,@10,@14,up; b,@11,@12,up; c,@20,,down")
+    assert pasted(rows, refusal(rows, "both up and down")) == [60, 0]
+    assert report(rows, YEAR, columns={"state": []})["minutes"] == 60
+
+
+def test_a_listed_record_may_have_a_title():
+    assert report([{"hosts": [{"title": "Store"}, {"title": "Queue"}], "start": 1, "end": 2}])["minutes"] == 60
+
+
+def test_a_column_called_up_can_be_the_state():
+    rows = table("time,instance,up; @10,a,0; @10,b,0; @11,a,1; @11,b,1")
+    assert report(rows, YEAR, columns={"state": "up", "down": ["0"]})["minutes"] == 60
+    assert 60 in pasted(rows, refusal(rows, "its end is a number"))
+
+
+def test_a_header_with_another_delimiter_is_named(tmp_path):
+    (tmp_path / "trace.tab").write_text("# id  node  start  end\n1\t7\t10\t20\n2\t8\t15\t30\n", "utf-8")
+    refusal(tmp_path / "trace.tab", "different delimiters")
+
+
+def test_a_name_that_is_made_of_other_names_is_one_server():
+    lines = report([("Router", 1, 2), ("Home", 3, 4), ("Router Home", 5, 6)])
+    assert lines["minutes"] == 0
+    assert "counts as one server" in lines["warning"]
+
+
+def test_a_list_of_intervals_that_also_reads_as_a_log_keeps_its_result():
+    rows = table("time,host,event,duration; @10,a,Down,4h; @11,b,Down,1h; @12,b,Up,9h; @14,a,Up,7h")
+    lines = report(rows, YEAR, columns={"state": "event"})
+    assert (lines["minutes"], lines.get("warning")) == (60, None)
+
+
+@pytest.mark.parametrize("events", ["@10,a,opened,; @11,a,acked,; @12,a,closed,2h", "@10,a,503,; @12,a,200,2h"])
+def test_a_log_with_durations_is_noticed_whatever_its_states(events):
+    rows = table(f"time,host,what,duration; {events}; {events.replace(',a,', ',b,')}")
+    assert 120 in pasted(rows, refusal(rows, "recoveries would count"))
+
+
+def test_durations_in_whole_minutes_still_reveal_a_log():
+    events = "@10,a,PROBLEM,; @11,b,PROBLEM,; @12:00:25,a,RECOVERY,2h; @12:03:50,b,RECOVERY,63m"
+    refusal(table(f"time,host,event,duration; {events}"), "recoveries would count")
+
+
+def test_one_outage_that_ends_as_the_next_begins_is_no_reason_to_refuse_a_list():
+    rows = table("host,start,duration,cause; a,@10,2h,disk; a,@12,,power")
+    assert report(rows, YEAR)["minutes"] == 0
+
+
+def test_a_counter_of_attempts_does_not_name_faults():
+    rows = table("time,host,state,attempt; 1,a,DOWN,1; 2,a,DOWN,2; 3,a,UP,1; 4,a,UP,2; 1,c,UP,1; 2,c,UP,2")
+    assert report(rows, servers=1, replicas=1)["minutes"] == 120
+
+
+def test_a_list_need_not_contain_the_states_that_mean_up():
+    rows = table("host,start,end,state; a,1,3,DOWN; b,2,3,DOWN")
+    assert report(rows, columns={"state": "state", "up": "UP"})["minutes"] == 60
+
+
+@pytest.mark.parametrize(("up", "cause"), [([], "server is up"), (["UP", "down"], "both 'down' and 'up'")])
+def test_states_that_cannot_end_an_outage_are_refused(up, cause):
+    refusal(table("time,host,state; @10,a,DOWN; @12,a,UP"), cause, columns={"down": "DOWN", "up": up})
+
+
+@pytest.mark.parametrize("step", [1, -1])
+def test_a_healthy_server_does_not_reorder_simultaneous_events(step):
+    rows = table("a,10,DOWN; a,10,UP; a,12,DOWN; a,13,UP; c,8,UP")[::step]
+    assert report(rows, servers=1, replicas=1)["minutes"] == 60
+
+
+def test_a_healthy_server_that_decides_the_pairing_is_named():
+    rows = table("a,1,DOWN; a,2,DOWN; a,3,UP; a,4,UP; c,8,UP; c,9,UP")
+    assert "never fail, such as 'c'" in report(rows)["warning"]
+    assert "never fail" not in report(rows[:3] + rows[4:])["warning"]
