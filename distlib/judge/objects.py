@@ -74,8 +74,8 @@ class Model:
         Its initial state. Every state must be hashable.
     does : mapping
         A function for each operation, by name. It takes the state and the operation's arguments, and returns the new
-        state and the result, or None if the operation would block. A result of :data:`~distlib.judge.UNSEEN` matches
-        whatever the client saw.
+        state and the result, or a false value such as None if the operation would block. A result of
+        :data:`~distlib.judge.UNSEEN` matches whatever the client saw.
     answers : mapping
         Functions that normalize a recorded result before it is compared, by the operation's name.
     reads : collection of str
@@ -174,7 +174,7 @@ class Call:
 
     def after(self, state: Any) -> Any:
         """Return the state after this call, or UNSEEN if it would block or return the wrong result in `state`."""
-        if (step := self.does(state, *self.arguments)) is None:
+        if not (step := self.does(state, *self.arguments)):
             return UNSEEN
         if not self._is_built_in:
             if not (isinstance(step, tuple | list) and len(step) == 2 and isinstance(step[0], Hashable)):

@@ -53,7 +53,6 @@ MOST_WRITES = 5
 """How many calls of one shape may change one version. Each may be slow, because it builds a table again."""
 ROUNDS = 300
 """For how many calls changes are left to accumulate, in case a counter matters only once it is large."""
-READS_A_QUEUE = {"get", "get_nowait", "empty", "full", "qsize", "queue", "unfinished_tasks"}
 ADVICE = "Keep an immutable value in a field, such as a tuple or a Map, and return `replace(self, …)`."
 SURVIVES = f"All runs share that state, and it survives crashes. {ADVICE}"
 
@@ -172,25 +171,26 @@ class SharedState:
             self._has_rival_orders |= is_of_numbers(members)
         return members
 
-    def has_changed(self) -> bool:
-        """Return whether an object differs from its first snapshot."""
-        return any(self.objects.differences([]))
-
     def examine(self, claims: Claims, *, watches: bool = False) -> Remarks:
         """Repeat the calls and the claims. With `watches`, also look for calls of a random generator or a clock."""
         self.objects.opaque |= dict.fromkeys(self.objects.caches_of_mutable_objects())
-        nodes = [each for each in self.objects.seen.values() if issubclass(type(each), Node)]
-        queues = self.objects.queues & {f"{type(node).__name__}.{name}" for node in nodes for name in attributes(node)}
         with _Experiment(self.objects, self.calls).running() as experiment:
             warnings = experiment.warnings([*self._boots.values()], claims, self._steps, watches=watches)
-        if queues:
-            self.objects.add("", tuple(claims.values()))
-            if self.objects.names & READS_A_QUEUE:
-                warnings = [f"Warning: `{min(queues)}` holds a queue, which changes in place. {SURVIVES}"]
+        if queue := min(self._queues_that_are_read(claims), default=""):
+            warnings = [f"Warning: `{queue}` holds a queue, which changes in place. {SURVIVES}"]
         if warnings:
             return Remarks(warnings=tuple(warnings))
         assumption = "This assumes that `{}` never changes, because the search can't look inside it."
         return Remarks(notes=tuple(map(assumption.format, experiment.opaque)))
+
+    def _queues_that_are_read(self, claims: Claims) -> Iterator[str]:
+        """Name each field of a node that holds a queue, unless the handlers and claims only write to it."""
+        for node in [each for each in self.objects.seen.values() if issubclass(type(each), Node)]:
+            for field in attributes(node):
+                if (name := f"{type(node).__name__}.{field}") in self.objects.queues:
+                    self.objects.add("", tuple(claims.values()))
+                    if self.objects.may_read_queue(field):
+                        yield name
 
     def depends_on_order(self, claims: Claims) -> bool:
         """Return whether equal sets of numbers occurred in two orders, and reversing one changes a step or a claim."""

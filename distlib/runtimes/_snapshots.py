@@ -18,18 +18,18 @@ import sys
 import threading
 import time
 from array import array
-from collections import OrderedDict, deque
+from collections import Counter, OrderedDict, deque
 from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping
 from contextlib import suppress
 from contextvars import ContextVar
 from enum import Enum
 from functools import cached_property, lru_cache, partial
-from itertools import chain
+from itertools import chain, pairwise
 from numbers import Number
 from operator import is_
 from queue import Queue, SimpleQueue
 from traceback import walk_stack
-from types import BuiltinFunctionType, CellType, CodeType, FunctionType, MappingProxyType, ModuleType
+from types import BuiltinFunctionType, CellType, CodeType, FunctionType, MappingProxyType, ModuleType, SimpleNamespace
 from typing import Any, NamedTuple, TypeAlias
 
 from distlib.node import Map, Message, Node
@@ -38,6 +38,7 @@ SCALARS = frozenset({str, bytes, int, float, bool, type(None)})
 CACHE, LOCK = type(lru_cache(int)), type(threading.Lock())
 LOCKS = LOCK, type(threading.RLock()), threading.Condition
 QUEUES = Queue, SimpleQueue
+READS_A_QUEUE = {"get", "get_nowait", "empty", "full", "qsize", "queue", "unfinished_tasks"}
 SLOT, BUILT_IN_PROPERTY = type(vars(property)["fget"]), type(vars(CellType)["cell_contents"])
 VIEWS: tuple[type, ...] = MappingProxyType, type({}.keys()), type({}.values()), type({}.items())
 CONSTANTS = Enum, Number, str, bytes, LOCKS[1]
@@ -48,6 +49,8 @@ MACHINERY = "distlib.runtimes", "distlib.analysis"
 HEAP_TYPE, IMMUTABLE_TYPE = 1 << 9, 1 << 8
 OBJECT_COST = 40
 """How much of the budget an object takes, where a number or a string in a container takes 1."""
+LARGEST_SHARE = 0.8
+"""How much one variable may take of the budget that the others have left, so that a table can't hide a store."""
 
 Contents: TypeAlias = Any
 """What an object holds: a list of members or a dictionary of attributes, compared by identity, or a set or bytes."""
@@ -77,10 +80,11 @@ class Reachable:
         self.entries = 0
         self.seen: dict[int, Any] = {}  # This keeps the objects alive, so that their ids aren't reused.
         self._budget, self._only_reads = budget, only_reads
+        self._spent: Counter[str] = Counter()  # by the name of the variable
         self._numbers: dict[Hashable, int] = {}  # of the parts, by the identity of what they watch
         self._foreign: set[int] = set()  # the numbers of the parts that other threads use
         self._packages = {"__main__"}  # which are the user's even if they are installed
-        self.names: set[str] = set()  # that the user's code mentions
+        self._names: set[str] = set()  # that the user's code mentions
         self._modules: dict[ModuleType, set[str]] = {}  # with the attributes that are watched
         self._caches: list[tuple[str, Any]] = []
 
@@ -104,7 +108,7 @@ class Reachable:
         for part, first in zip(self.parts, self.first, strict=True):  # The lists may grow meanwhile.
             found.append(contents := part.read())
             if not _is_same(contents, first):
-                for name, value in self._afford(part.name, contents, 0) or ():
+                for name, value in self._new_members(part.name, contents):
                     self.add(name, value)
         return found
 
@@ -165,6 +169,11 @@ class Reachable:
             if results.opaque or not all(_is_namespace(part.name) for part in results.parts):
                 yield name
 
+    def may_read_queue(self, field: str) -> bool:
+        """Return whether the code that has been found may read the queue in a field."""
+        codes = [each.__code__ for each in self.seen.values() if type(each) is FunctionType]
+        return bool(self._names & READS_A_QUEUE) and not all(_only_puts(code, field) for code in codes)
+
     def is_value(self, kind: type) -> bool:
         """Return whether a class's instances are immutable and hold nothing of the user's, as dates and paths do."""
         if issubclass(kind, CONSTANTS):
@@ -189,12 +198,12 @@ class Reachable:
             module = _stored(value, "__name__")
             if module in ("numpy", "numpy.random") and "numpy.random.mtrand" in sys.modules:
                 return [("numpy.random", sys.modules["numpy.random.mtrand"]._rand)]
-            if self._is_own(module) or module in sys.stdlib_module_names:
+            if self._is_own(module):
                 self._modules[value] = set()
             return ()
         if kind is CACHE:
             self._caches.append((name, value))
-            return [(name, value.__wrapped__), *(self._afford(name, _cached(value), 0) or ())]
+            return [(name, value.__wrapped__), *self._new_members(name, _cached(value))]
         name = name or ("" if kind is tuple else kind.__name__)
         if issubclass(kind, QUEUES):
             self.queues.add(name)
@@ -205,7 +214,7 @@ class Reachable:
         if _defined(kind, "__get__") and kind is not partial and not self._is_own(package):  # such as a property
             return [(name, _stored(value, role)) for role in ("func", "__func__", "__self__", "fget")]
         is_thread = issubclass(kind, threading.Thread) or package == "concurrent"
-        if is_thread or (is_native(kind) and not issubclass(kind, Enum)):
+        if is_thread or (is_native(kind) and not issubclass(kind, Enum | SimpleNamespace)):
             return self._inside_native(name, value)
         return self._inside_instance(name, value)
 
@@ -231,7 +240,9 @@ class Reachable:
         if not self._is_own(str(variables.get("__name__"))):
             return [(name, getattr(function, "__wrapped__", None))]
         names = names_in(code)
-        self.names |= names
+        self._names |= names
+        if "environ" in names:
+            self.opaque["os.environ"] = None
         # Most names are attributes, which have nothing to do with a global variable that is spelt alike.
         found = [
             (each, value)
@@ -248,14 +259,10 @@ class Reachable:
 
     def _attributes_of_modules(self) -> Iterator[tuple[str, Any]]:
         for module, watched in self._modules.items():
-            if names := {name for name in self.names - watched if not name.startswith("__")}:
+            if names := {name for name in self._names - watched if not name.startswith("__")}:
                 watched |= names
                 name, variables = _stored(module, "__name__"), _stored(module, "__dict__")
-                if self._is_own(name):
-                    yield from self._watch_variables(f"{name}.", variables, frozenset(names))
-                else:  # Its tables, such as `os.environ`, belong to the whole process.
-                    tables = [each for each in sorted(names) if type(variables.get(each)).__hash__ is None]
-                    self.opaque |= {f"{name}.{each}": None for each in tables}
+                yield from self._watch_variables(f"{name}.", variables, frozenset(names))
 
     def _inside_instance(self, name: str, value: Any) -> Named:
         kind = type(value)
@@ -270,7 +277,7 @@ class Reachable:
         kind = type(value)
         if issubclass(kind, tuple | frozenset | Map):
             base = tuple if issubclass(kind, tuple) else frozenset
-            found = self._afford(name, _items(dict, value) if issubclass(kind, Map) else _elements(base, value), 0)
+            found = self._new_members(name, _items(dict, value) if issubclass(kind, Map) else _elements(base, value))
         elif (_stored(value, "nbytes") or 0) > 64 * max(self._budget, OBJECT_COST):
             self.opaque[name] = None
             return ()
@@ -281,13 +288,11 @@ class Reachable:
             return () if type(owner) is ModuleType else [(name, owner), (name, _stored(value, "__func__"))]
         elif issubclass(kind, (partial, *VIEWS)):
             return _members(name, gc.get_referents(value))
-        elif kind.__module__ == "types" and _defined(kind, "__dict__"):  # a SimpleNamespace
-            return self._inside_instance(name, value)
         else:
             if not callable(value) or _defined(kind, "close"):  # An `itemgetter` has no state, but a connection does.
                 self.opaque[name], self.has_native_state = None, True
             return ()
-        return [*(found or ()), *(self._inside_instance(name, value) if self._is_own(kind.__module__) else ())]
+        return [*found, *(self._inside_instance(name, value) if self._is_own(kind.__module__) else ())]
 
     def _watch_variables(self, prefix: str, variables: dict[str, Any], names: frozenset[str]) -> Named:
         """Watch each of these entries of a namespace by itself, and those that don't exist yet together."""
@@ -306,8 +311,9 @@ class Reachable:
         """Add a part unless it is known or opaque, and return its members."""
         contents = part.read()
         size = len(contents) // (64 if isinstance(contents, bytes) else 1)
-        if key in self._numbers or (members := self._afford(part.name, contents, size)) is None:
+        if key in self._numbers or not self._pay(part.name, size):
             return ()
+        members = self._new_members(part.name, contents)
         is_locked = isinstance(contents, dict) and any(issubclass(type(each), LOCKS) for each in contents.values())
         if is_locked and not (_is_namespace(part.name) or self._only_reads):
             self.opaque[part.name], self.may_block = None, True
@@ -318,15 +324,21 @@ class Reachable:
         self.entries += 1 + size
         return members
 
-    def _afford(self, name: str, contents: Contents, size: int) -> Named | None:
-        """Pay for new members in advance, so that a table that is too large costs nothing. Return them, or None."""
+    def _new_members(self, name: str, contents: Contents) -> Named:
+        """Return the members that haven't been seen, or none of them if the budget doesn't cover them all."""
         members = [member for member in _members(name, contents) if id(member[1]) not in self.seen]
-        cost = 0 if _is_namespace(name) else size + OBJECT_COST * len(members)
-        if cost > max(self._budget, OBJECT_COST - 1):  # An object's own cost covers a few scalars.
+        return members if self._pay(name, OBJECT_COST * len(members)) else ()
+
+    def _pay(self, name: str, cost: int) -> bool:
+        """Charge a variable's cost to the budget and return True, or else list the variable as opaque."""
+        if _is_namespace(name) or cost < OBJECT_COST:  # An object's own cost covers a few scalars.
+            return True
+        if self._spent[name] + cost > LARGEST_SHARE * (self._spent[name] + self._budget):
             self.opaque[name] = None
-            return None
+            return False
+        self._spent[name] += cost
         self._budget -= cost
-        return members
+        return True
 
     def _is_own(self, module: str) -> bool:
         """Return whether a module is the user's, as opposed to this package or another library."""
@@ -364,6 +376,14 @@ def names_in(code: CodeType) -> frozenset[str]:
 def _global_names(code: CodeType) -> frozenset[str]:
     names = frozenset(each.argval for each in dis.get_instructions(code) if each.opname.endswith(("GLOBAL", "NAME")))
     return names.union(*(_global_names(each) for each in code.co_consts if isinstance(each, CodeType)))
+
+
+def _only_puts(code: CodeType, field: str) -> bool:
+    """Return whether a function does nothing with an attribute except to call its `put` or `put_nowait`."""
+    pairs = pairwise(dis.get_instructions(code))
+    uses = [use for load, use in pairs if load.opname == "LOAD_ATTR" and load.argval == field]
+    nested = [each for each in code.co_consts if isinstance(each, CodeType)]
+    return all(use.argval in ("put", "put_nowait") for use in uses) and all(_only_puts(each, field) for each in nested)
 
 
 def _cached(function: Any) -> list[Any]:
@@ -436,13 +456,12 @@ def _container(name: str, value: Any) -> Part | None:
         if issubclass(kind, base):
             return Part(name, partial(_elements, base, value), partial(_write_elements, base, fill, value))
     if issubclass(kind, bytearray | array):
-        return Part(name, partial(bytes, value), _refiller(value))
+        return Part(name, partial(bytes, value), partial(_write_bytes, value))
     # The browser has only a stand-in for numpy, so its classes are recognized by name.
     of_numpy = {base.__name__ for base in kind.__mro__ if base.__module__.partition(".")[0] == "numpy"}
     if "ndarray" in of_numpy:
-        if value.dtype.hasobject:
-            return Part(name, lambda: [*value.flat], partial(_write_objects, value))
-        return Part(name, value.tobytes, partial(_write_numbers, value))
+        read = (lambda: [*value.flat]) if value.dtype.hasobject else value.tobytes
+        return Part(name, read, partial(_write_array, value))
     is_random = issubclass(kind, random.Random) or bool(of_numpy & {"RandomState", "BitGenerator"})
     if is_random or kind in (io.StringIO, io.BytesIO):
         return Part(name, partial(_pickled, value), lambda old: value.__setstate__(pickle.loads(old)), is_random)
@@ -472,17 +491,13 @@ def _write_elements(base: Any, fill: Callable[..., None], collection: Iterable[A
     fill(collection, old)
 
 
-def _refiller(buffer: Any) -> Callable[[bytes], None]:
-    return lambda old: buffer.__setitem__(slice(None), array(buffer.typecode, old) if type(buffer) is array else old)
+def _write_bytes(buffer: Any, old: bytes) -> None:
+    buffer[:] = array(buffer.typecode, old) if type(buffer) is array else old
 
 
-def _write_numbers(numbers: Any, old: bytes) -> None:
-    numbers.flat[...] = sys.modules["numpy"].frombuffer(old, numbers.dtype)
-
-
-def _write_objects(objects: Any, old: list[Any]) -> None:
-    for position, each in enumerate(old):
-        objects.flat[position] = each
+def _write_array(values: Any, old: Contents) -> None:
+    numpy = sys.modules["numpy"]
+    values.flat[...] = (numpy.fromiter if values.dtype.hasobject else numpy.frombuffer)(old, values.dtype)
 
 
 def _lasting_attributes(value: Any) -> dict[str, Any]:

@@ -206,16 +206,18 @@ class Play:
     def _find(self, choice: Choice) -> int | None:
         """Return the number of the chosen message, or failing that, of the latest message of the same class."""
         found = latest = None
+        may_substitute = True  # On a FIFO link, only the first message can stand in for the chosen one.
         for number, (source, target, message) in self._flying.items():
             if source == choice.source and target == choice.node:
                 if message.__class__ is choice.subject.__class__:
-                    latest = number
+                    latest = number if may_substitute else latest
                     if same(message, choice.subject):
                         if number not in self._heard:
                             return number
                         found = number if found is None else found
                 if self._messages == "fifo" and (choice.event is not Kind.LOSE or self._nodes[target] is None):
                     break
+                may_substitute = self._messages != "fifo"
         return latest if found is None else found
 
     def _carry(self, choice: Choice, node: Node[Any, Any] | None, number: int | None = None) -> bool:

@@ -13,6 +13,7 @@ from unittest.mock import MagicMock
 import pytest
 
 from distlib import explore
+from distlib.runtimes.purity import ask
 from tests.analysis.test_shared_state import Plain, both_searches, check, system, words
 
 OPAQUE = {
@@ -115,3 +116,31 @@ def test_a_store_on_a_member_of_an_enum_is_refused(base):
 def test_a_verdict_names_the_environment():
     found = check(explore, system(lambda node: None, lambda node: "" not in os.environ))
     assert "assumes that `os.environ` never changes" in words(found)
+
+
+def test_a_verdict_does_not_mistake_one_module_for_another():
+    assert not check(explore, system(lambda node: sys.maxsize, lambda node: os.path.sep))._notes
+
+
+def test_a_queue_in_a_field_that_is_only_written_to_is_harmless():
+    assert check(explore, system(lambda node: node.kept.put(1), lambda node: {"x": 1}.get("x"), queue.Queue()))
+
+
+def test_a_constant_table_leaves_room_for_a_nested_store():
+    table, data = tuple({"ports": [row]} for row in range(4_000)), [[[[[[]]]]]]
+    nodes = system(lambda node: data[0][0][0][0][0].append(1), lambda node: data[0][0][0][0][0], table)
+    assert "`data` was changed in place" in words(check(explore, nodes))
+
+
+def test_a_new_key_is_noticed_among_too_many_rows_to_watch():
+    data = {row: (row, row) for row in range(7_000)}
+    assert not check(explore, system(lambda node: data.update(x=1), lambda node: "x" in data))
+
+
+@pytest.mark.parametrize(("rows", "entries"), [(100, 200), (243, 0), (1, 300)])
+def test_the_grader_notices_a_change_beside_a_constant_table(rows, entries):
+    table = [{"ports": [row], "peers": [row]} for row in range(rows)]
+    written = {"log": [(entry, entry) for entry in range(entries)]}
+    store = system(lambda node: written["log"].append(len(table)), lambda node: True)["store"]
+    with pytest.raises(TypeError, match="changes `written`"):
+        ask(store, "on_message", "ann", "put")

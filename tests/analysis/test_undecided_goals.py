@@ -69,3 +69,23 @@ def test_a_goal_that_no_choice_leads_to_is_missed():
 
 def test_a_run_that_was_still_changing_says_that_a_longer_one_might_succeed():
     assert "undecided" in str(stress({"a": Gambler((1,), score=-10_000)}, eventually=has_won))
+
+
+class BackingOff(Gambler):
+    def on_choice(self, name, seconds):
+        return self, (SetTimer("toss", seconds),)
+
+
+class Flooding(Gambler):
+    def on_start(self, saved):
+        return self, (Send("a", "echo"), SetTimer("toss", 1))
+
+    def on_message(self, source, message):
+        return self, (Send("a", message),) * 2
+
+
+@pytest.mark.parametrize("node", [BackingOff(range(1, 1_000)), Flooding((0,))], ids=["random backoff", "flood"])
+def test_a_livelock_keeps_its_counterexample(node):
+    found = stress({"a": node}, eventually=has_won)
+    assert found.violations
+    assert "undecided" in str(found)

@@ -71,7 +71,7 @@ class Guards:
 
     def after_run(self, number: int) -> None:
         """Record more of the next run if an object has changed in place. Looking for that gets rarer with time."""
-        if number & (number - 1) == 0 and self.shared.has_changed():
+        if number & (number - 1) == 0 and self.shared.objects.changes([]):
             self.calls_wanted, self.steps_wanted = 3 * USUAL_SAMPLE, USUAL_SAMPLE
 
     def holds(self, name: str, claim: Callable[..., bool], *worlds: World) -> bool:

@@ -8,6 +8,7 @@ import pytest
 from distlib import explore
 from distlib.browser.game import Game
 from distlib.node import Choose, Node, Send, SetTimer
+from distlib.runtimes.manual_run import Choice, Play
 from distlib.runtimes.trace import Kind
 
 LOSSY = {"messages": "fifo", "losses": None}
@@ -36,6 +37,13 @@ def test_the_counterexample_loses_the_later_message(left, position):
     found = explore(BURST, always={"never": lambda world: channel(world) != tuple(left)}, **LOSSY)
     trace = found.violations["never"]
     assert [event.cause for event in trace.of(Kind.LOSE)] == [trace.of(Kind.SEND)[position].number]
+
+
+@pytest.mark.parametrize(("lost", "left"), [("y", "xz"), ("absent", "yz")])
+def test_a_manual_run_loses_the_chosen_message_or_else_the_first(lost, left):
+    play = Play({"a": Burst("xyz"), "b": Burst()}, messages="fifo")
+    assert play.take(Choice(Kind.LOSE, "b", lost, "a"))
+    assert channel(play.world) == tuple(left)
 
 
 def test_a_game_can_lose_a_later_message_too():
