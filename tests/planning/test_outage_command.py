@@ -89,3 +89,11 @@ def test_a_mistake_is_reported_in_the_file_that_has_it(command, old, new, messag
 def test_a_list_in_place_of_the_deployment_file_gets_directions(command):
     assert _main([str(command.folder / "outages.csv")]) == 2
     assert 'file = "outages.csv" under [outages]' in command.capsys.readouterr().err
+
+
+def test_the_names_of_one_host_can_be_pasted_into_the_deployment_file(command):
+    (command.folder / "outages.csv").write_text(PLAIN.replace("db2", "db1:9187"), "utf-8")
+    _, text, _ = command.run(WITH_OUTAGES)
+    settings = [line for line in text.splitlines() if line.startswith("columns = ")]
+    minutes = [command.report(WITH_OUTAGES + line)["replay"]["minutes_per_year"] for line in settings]
+    assert minutes == pytest.approx([0, 360])

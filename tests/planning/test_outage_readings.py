@@ -108,7 +108,7 @@ def test_a_header_with_another_delimiter_is_named(tmp_path):
 
 
 def test_a_name_that_is_made_of_other_names_is_one_server():
-    lines = report([("Router", 1, 2), ("Home", 3, 4), ("Router Home", 5, 6)])
+    lines = report([("Router", 1, 2), ("Home", 3, 4), ("Router Home", 5, 6)], columns={"same_host": []})
     assert lines["minutes"] == 0
     assert "counts as one server" in lines["warning"]
 
@@ -160,3 +160,48 @@ def test_a_healthy_server_that_decides_the_pairing_is_named():
     rows = table("a,1,DOWN; a,2,DOWN; a,3,UP; a,4,UP; c,8,UP; c,9,UP")
     assert "never fail, such as 'c'" in report(rows)["warning"]
     assert "never fail" not in report(rows[:3] + rows[4:])["warning"]
+
+
+PORTS = "host,start,end; db1:9100,@10,@14; DB1:9187,@10,@14; db1.example.org,@11,@12; db2,@13,@14"
+
+
+def test_names_that_may_be_one_host_get_a_setting_for_each_reading():
+    rows = table(PORTS.replace("db1.example.org", "db1:9100"))
+    assert pasted(rows, report(rows, YEAR)["warning"]) == [60, 240]
+
+
+def test_a_fleet_with_too_many_names_is_offered_the_setting_that_joins_them():
+    message = str(refusal(table(PORTS), "name 4 servers"))
+    columns = literal_eval(message.split("\ncolumns = ")[1])
+    assert report(table(PORTS), YEAR, columns=columns)["minutes"] == 60
+
+
+@pytest.mark.parametrize("groups", [[], [["a:1", "a:2"]]])
+def test_offers_for_other_doubts_keep_the_names_of_one_host(groups):
+    rows = table("host,start,end,status; a:1,@10,@14,up; a:2,@11,@12,down")
+    assert pasted(rows, refusal(rows, "both up and down", columns={"same_host": groups})) == [0 if groups else 60, 0]
+
+
+def test_offers_for_names_keep_the_other_settings():
+    rows = table("what,since,for; a:1,@10,90; a:2,@10,90")
+    columns = {"server": 1, "start": "since", "duration": "for", "unit": "min"}
+    assert pasted(rows, report(rows, YEAR, columns=columns)["warning"]) == [0, 90]
+
+
+@pytest.mark.parametrize(
+    "events",
+    ["a,1,DOWN; a.org,4,UP", "a,1,DOWN; a.org,1,UP; a,2,DOWN; a.org,2,UP; a,4,UP; a.org,4,UP"],
+    ids=["renamed while down", "one of two checks fails"],
+)
+def test_a_host_is_down_until_the_fault_under_any_of_its_names_ends(events):
+    assert "same_host" in report(table(events))["warning"]
+    assert report(table(events), servers=1, replicas=1, columns={"same_host": [["A", "a.org"]]})["minutes"] == 180
+
+
+@pytest.mark.parametrize("groups", ["db1", ["db1", "db2"], [["db1"]], [["a", "b"], ["b", "c"]], {"a": "b"}])
+def test_malformed_groups_of_names_are_refused(groups):
+    refusal(table(PORTS), "`columns` (needs|lists).*'same_host'", columns={"same_host": groups})
+
+
+def test_a_misspelt_name_of_a_host_gets_a_warning():
+    assert "'bd1'" in report([("db1", 1, 2)], columns={"same_host": [["db1", "bd1"]]})["warning"]

@@ -14,7 +14,7 @@ from typing import Any
 
 from distlib.planning._files import suggestion
 from distlib.planning._outages.headings import Positions, find_columns, holds_states, unclear
-from distlib.planning._outages.names import are_parts_of_one_name, words
+from distlib.planning._outages.names import are_parts_of_one_name, hosts_by_name, words
 from distlib.planning._outages.sources import Row, Table
 from distlib.planning._outages.states import Settings, marks_events, meanings
 from distlib.planning._outages.times import TimeFormat, has_no_value, unit_hours
@@ -32,6 +32,7 @@ class Layout:
     positions: Positions
     settings: Settings
     joins_servers: bool
+    hosts: dict[str, str]  # for each name that is listed in "same_host"
 
     def cells(self, row: Row, role: str) -> list[str]:
         """Return a row's cells for a role."""
@@ -78,20 +79,20 @@ def choose_layout(table: Table, columns: Mapping[str, Any] | None, date_format: 
     if any(map(settings.get, ("state", "down", "up"))) and len(positions.get("state", [])) != 1:
         raise unclear(header, "`columns` needs a single column as the 'state'")
     joins_servers = len(positions["server"]) > 1 and are_parts_of_one_name([values[i] for i in positions["server"]])
-    return Layout(header, rows, positions, settings, joins_servers)
+    return Layout(header, rows, positions, settings, joins_servers, hosts_by_name(settings.get("same_host", [])))
 
 
 def _checked(columns: Mapping[str, Any]) -> Settings:
-    """Return each setting as a list. Only "state" and "up" mean something if they are empty."""
+    """Return each setting as a list. Only "state", "up" and "same_host" mean something if they are empty."""
     if not isinstance(columns, Mapping):
         raise ValueError(f"`columns` must be a dictionary with the keys 'server', 'start' and 'end', got {columns!r}")
-    keys = (*_ROLES, "unit", "down", "up")
+    keys = (*_ROLES, "unit", "down", "up", "same_host")
     settings = {}
     for key, value in columns.items():
         if key not in keys:
             raise ValueError(f"`columns` has the unknown key {key!r}. {suggestion(str(key), keys)}")
         items = [*value] if isinstance(value, list | tuple | set | range) else [value]
-        if value is not None and (items or key in ("state", "up")):
+        if value is not None and (items or key in ("state", "up", "same_host")):
             settings[key] = items
     if "unit" in settings and not unit_hours(words(str(settings["unit"]))):
         raise ValueError(f"The 'unit' in `columns` must be 'ms', 's', 'min', 'h' or 'days', got {columns['unit']!r}")
@@ -160,13 +161,14 @@ def plausible_layouts(layout: Layout, times: TimeFormat) -> Iterator[Layout]:
         shapes = [{"server": shape["server"], "time": shape["start"]} for shape in shapes] + shapes
 
     for shape in shapes:
-        keeps_unit = "unit" in settings and ("duration" in shape) == ("duration" in positions)
-        unit = {"unit": settings["unit"]} if keeps_unit else {}
+        kept = {key: settings[key] for key in ("unit", "same_host") if key in settings}
+        if "duration" in positions and "duration" not in shape:
+            kept.pop("unit", None)
         if not shape.keys() & {"time", "state"}:
-            yield replace(layout, positions=shape, settings=unit | {"state": []})
+            yield replace(layout, positions=shape, settings=kept | {"state": []})
         for position, cells in states.items():
             for lists in meanings(cells, settings, is_log="time" in shape):
-                yield replace(layout, positions=shape | {"state": [position]}, settings=unit | lists)
+                yield replace(layout, positions=shape | {"state": [position]}, settings=kept | lists)
 
 
 def _columns_of_states(layout: Layout, unused: list[int]) -> dict[int, Counter[str]]:
@@ -211,6 +213,11 @@ def _is_earlier(layout: Layout, columns: list[int], role: str, times: TimeFormat
 def as_setting(layout: Layout) -> str:
     """Return a line of Python that selects a layout. A column without a heading of its own gets its number."""
     names = [name if name and layout.header.count(name) == 1 else i + 1 for i, name in enumerate(layout.header)]
-    lists = {role: [names[each] for each in used] for role, used in layout.positions.items()} | layout.settings
-    columns = {key: items if len(items) != 1 or key in ("down", "up") else items[0] for key, items in lists.items()}
-    return f"columns = {json.dumps(columns, ensure_ascii=False)}"
+    roles: Settings = {role: [names[each] for each in used] for role, used in layout.positions.items()}
+    return as_line(roles | layout.settings)
+
+
+def as_line(settings: Settings) -> str:
+    """Return a line of Python that sets `columns`."""
+    single = {key: items[0] for key, items in settings.items() if key in (*_ROLES, "unit") and len(items) == 1}
+    return f"columns = {json.dumps(settings | single, ensure_ascii=False, default=str)}"

@@ -35,9 +35,9 @@ class Outage(NamedTuple):
     end_hours: float
 
 
-def pair_events(events: list[Event]) -> tuple[list[Outage], list[str]]:
+def pair_events(events: list[Event], hosts: dict[str, str]) -> tuple[list[Outage], list[str]]:
     """Return the outages in a log, and warnings about any rows that didn't alternate."""
-    logs = _logs_by_server(events)
+    logs = _logs_by_server(_join_renamed(events, hosts))
     usual_rule = _usual_rule([*logs.values()])
     outages, odd_rows = [], defaultdict(list)
     for server, log in logs.items():
@@ -59,6 +59,18 @@ def pair_events(events: list[Event]) -> tuple[list[Outage], list[str]]:
             outages.append(Outage(failures[0].row, server, failures[0].hours, math.inf))
     warnings = [f"{text}. Rows: {len(rows):,}, such as row {rows[0]}." for text, rows in sorted(odd_rows.items())]
     return outages, warnings + _doubts_about_healthy_servers([*logs.values()])
+
+
+def _join_renamed(events: list[Event], hosts: dict[str, str]) -> list[Event]:
+    """Give a host's events one name if together they alternate. Otherwise each name is a check with its own faults."""
+    renamed = [event._replace(server=hosts[event.server]) for event in events if event.server in hosts]
+    alternating = {
+        host
+        for host, log in _logs_by_server(renamed).items()
+        if all(earlier.is_failure != later.is_failure for earlier, later in pairwise(log))
+    }
+    joined = {name: host for name, host in hosts.items() if host in alternating}
+    return [event._replace(server=joined[event.server]) if event.server in joined else event for event in events]
 
 
 def _logs_by_server(events: list[Event]) -> dict[str, list[Event]]:

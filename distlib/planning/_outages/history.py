@@ -12,9 +12,9 @@ from functools import cache
 from itertools import accumulate, islice
 from typing import Any
 
-from distlib.planning._outages.columns import Layout, as_setting, cells_in, choose_layout, plausible_layouts
+from distlib.planning._outages.columns import Layout, as_line, as_setting, cells_in, choose_layout, plausible_layouts
 from distlib.planning._outages.events import Event, Outage, pair_events
-from distlib.planning._outages.names import doubts_about_names, server_names
+from distlib.planning._outages.names import doubts_about_names, server_names, similar_names
 from distlib.planning._outages.sources import Row, read_table
 from distlib.planning._outages.states import known_states, listed, mixes_up_and_down
 from distlib.planning._outages.times import Time, TimeFormat, duration_hours, has_no_value
@@ -55,13 +55,31 @@ def read_history(
         settings = [as_setting(candidate) for candidate, _ in _readings(layouts, period, date_format)]
         raise ValueError(f"{error}{_offer(settings)}") from None
 
-    doubts = [*table.warnings]
+    doubts = [*table.warnings, *_doubts_about_hosts(layout)]
     if len(layouts) > 1:
         settings, differs = _compare(layout, history, _readings(layouts, period, date_format))
         if differs or len(layouts) == limit:
             doubts.append(_DOUBT + _offer(settings))
     history.summary.extend(("warning", doubt) for doubt in doubts)
     return history
+
+
+def _doubts_about_hosts(layout: Layout) -> Iterator[str]:
+    """Warn about names that may be one host. Skipped rows count too, so that the offer suits any other reading."""
+    names: set[str] = set()
+    cached_names = cache(server_names)
+    for row in layout.rows:
+        with suppress(ValueError):  # A skipped row needs no name.
+            names.update(cached_names(tuple(layout.cells(row, "server")), layout.joins_servers))
+    if absent := layout.hosts.keys() - names:
+        yield f"'same_host' lists {listed(absent)}, which no row names. Check the spelling."
+    if "same_host" not in layout.settings and (groups := similar_names(names)):
+        yield (
+            f"{groups[0][0]!r} and {groups[0][1]!r} count as two servers, but may be one host.\n"
+            "Paste the first line, without any names that are different hosts, or the second if they all differ.\n"
+            f"{as_line(layout.settings | {'same_host': groups})}\n"
+            f"{as_line(layout.settings | {'same_host': []})}"
+        )
 
 
 def _readings(
@@ -122,8 +140,10 @@ def _read(layout: Layout, period: Iterable[object], date_format: str | None) -> 
             reader.read(row)
         except ValueError as reason:
             raise ValueError(f"{row}: {reason}") from None
-    paired, doubts = pair_events(reader.events)
+    paired, doubts = pair_events(reader.events, layout.hosts)
     found = reader.outages + paired
+    if layout.hosts:
+        found = [outage._replace(server=layout.hosts.get(outage.server, outage.server)) for outage in found]
     outages = [outage for outage in found if first <= outage.end_hours and outage.start_hours <= last]
     outside = {outage.row for outage in found if outage.end_hours < first or last < outage.start_hours}
     if outside and not outages:

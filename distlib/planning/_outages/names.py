@@ -5,6 +5,7 @@ from __future__ import annotations
 import ast
 import re
 import unicodedata
+from collections import defaultdict
 from collections.abc import Collection, Iterator, Sequence
 from contextlib import suppress
 from itertools import product
@@ -61,8 +62,7 @@ def are_parts_of_one_name(columns: Sequence[Collection[str]]) -> bool:
 
 
 def doubts_about_names(servers: Collection[str], are_joined: bool) -> Iterator[str]:
-    """Yield a warning wherever a name may not be exactly one server. Refuse a name such as 'db3 db4' or 'db[3-4]'."""
-    hosts = {_host(name): name for name in sorted(servers)}
+    """Yield a warning wherever a name may be several servers. Refuse a name such as 'db3 db4' or 'db[3-4]'."""
     for name in sorted(servers):
         if are_joined and (cluster := name.rpartition("/")[0]) in servers:
             raise ValueError(f"Some rows name only {cluster!r}, but others name {name!r}. Fill in the missing parts.")
@@ -73,8 +73,29 @@ def doubts_about_names(servers: Collection[str], are_joined: bool) -> Iterator[s
             raise ValueError(f"{name!r} looks like several servers. List each of them, with commas in between.")
         if len(parts) > 1 and all(part in servers for part in parts):
             yield f"{name!r} counts as one server. If it is several, put commas between them."
-        elif (other := hosts.get(_host(re.split(r"[. ]|\b/", name)[0]), hosts[_host(name)])) != name:
-            yield f"{name!r} and {other!r} count as two servers. If they are one host, give it one name in every row."
+
+
+def similar_names(servers: Collection[str]) -> list[list[str]]:
+    """Return the groups of names that may be one host each, such as db1, db1:9100 and db1.example.org."""
+    hosts = {_host(name) for name in servers}
+    groups = defaultdict(list)
+    for name in sorted(servers):
+        short = _host(re.split(r"[. ]|\b/", name)[0])
+        groups[short if short in hosts else _host(name)].append(name)
+    return [group for group in groups.values() if len(group) > 1]
+
+
+def hosts_by_name(groups: Sequence[object]) -> dict[str, str]:
+    """Map each name in the setting "same_host" to the first name of its group."""
+    hosts: dict[str, str] = {}
+    for group in groups:
+        if not isinstance(group, list | tuple) or len(group) < 2:
+            raise ValueError(f"`columns` needs lists of names in 'same_host', like [['db1', 'db1:80']], got {group!r}")
+        names = [" ".join(str(name).lower().split()) for name in group]
+        if repeated := hosts.keys() & names:
+            raise ValueError(f"`columns` lists {min(repeated)!r} in two groups of 'same_host'. Join those groups.")
+        hosts |= dict.fromkeys(names, names[0])
+    return hosts
 
 
 def _host(name: str) -> tuple[str, ...]:

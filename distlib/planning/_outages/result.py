@@ -121,6 +121,7 @@ def replay_outages(
         In a list of outages, "state" keeps only the rows that say down, or every row if it is []. "down" and "up" list
         the states that mean so, and the rest are skipped. Without "up", any other state in a log is a recovery.
         "unit" is that of the durations or, if there are none, of times that are plain numbers, including `period`.
+        "same_host" groups the names of each host, as in [["db1:9100", "db1:9187"]], or is [] if all hosts differ.
     date_format : str, optional
         A format for `datetime.strptime`, such as "%d/%m/%Y %H:%M", if the dates aren't in ISO 8601.
     samples : int
@@ -157,9 +158,10 @@ def replay_outages(
     history = read_history(outages, period, columns, date_format)
     names = sorted({server for server, _, _ in history.outages})
     if len(names) > servers:
+        warnings = "".join(f"\n{text}" for label, text in history.summary if label == "warning")
         raise ValueError(
             f"The rows name {len(names):,} servers, but `servers` is {servers:,}. "
-            f"Check the size of the fleet, and the names: {dict(history.summary)['servers']}."
+            f"Check the size of the fleet, and the names: {dict(history.summary)['servers']}.{warnings}"
         )
 
     fleet = Fleet(history.outages, history.period, servers)
