@@ -95,6 +95,7 @@ def run_kernel(arguments, folder, environment):
         for stream in (sys.stdin, sys.stdout, sys.stderr):
             os.dup2(nothing.fileno(), stream.fileno())
     os.chdir(folder)
+    sys.path.append("")  # A notebook may import the modules beside it, which -P would prevent.
     os.environ.update(environment)
     sys.argv = arguments
     import_module("ipykernel.kernelapp").launch_new_instance([*arguments[1:], "--HistoryManager.enabled=False"])
