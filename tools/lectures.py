@@ -1,0 +1,107 @@
+"""Make a page of slides and a PDF handout from each lecture's stored outputs: ``python -m tools.lectures [NAME...]``.
+
+To run a lecture and store its outputs, use ``python -m tools.chapter book/lectures/NAME.ipynb``.
+"""
+
+from __future__ import annotations
+
+import argparse
+import re
+from base64 import b64encode
+from pathlib import Path
+from urllib.parse import unquote
+
+import nbformat
+from nbconvert import SlidesExporter
+from playwright.sync_api import Browser, sync_playwright
+
+from book._ext.offline_mathjax import mathjax_folder
+from distlib._console import tolerate_any_encoding
+from tools import paper
+from tools._programs import npm
+
+ROOT = Path(__file__).parents[1]
+LECTURES = ROOT / "book" / "lectures"
+OUTPUT = ROOT / "build" / "lectures"
+TEMPLATES = Path(__file__).with_name("_lectures")
+REVEAL = {"reveal.js@5.2.1": "r7//6mIM5p34hFiDMvYfXgyjXqGRta+/psd9YtytsgRlrpRzFv4RbH76TXd2qD+7ZPZEbpBDhdRhJaFgfQ7zNQ=="}
+PICTURE = re.compile(r'<img [^>]*src="data:image/svg\+xml,([^"]*)"[^>]*>(?=<figcaption>)')
+
+
+class DownloadError(Exception):
+    """Raised when reveal.js can't be downloaded."""
+
+
+def notebooks() -> dict[str, Path]:
+    """Return each lecture's notebook by its name, which is also the name of its chapter's file."""
+    return {path.stem: path for path in sorted(LECTURES.glob("[!.]*.ipynb"))}
+
+
+def _embedded_files() -> dict[str, str]:
+    """Return the files that a page may embed, in Base64, and the licence of reveal.js as text."""
+    archive = npm.downloaded(REVEAL).get("reveal.js")
+    if archive is None:
+        raise DownloadError("The lectures need reveal.js. Try again when npm's registry can be reached.")
+    files = {
+        "style": npm.read(archive, "dist/reveal.css"),
+        "reveal": npm.read(archive, "dist/reveal.js"),
+        "notes": npm.read(archive, "plugin/notes/notes.js"),
+        "font": (ROOT / "book/_static/fonts/figtree.woff2").read_bytes(),
+        "mathjax": (mathjax_folder() / "tex-svg-full.js").read_bytes(),  # The smaller build fetches its extensions.
+    }
+    encoded = {name: b64encode(content).decode() for name, content in files.items()}
+    return encoded | {"licence": npm.read(archive, "LICENSE").decode()}
+
+
+def write_page(path: Path, folder: Path) -> Path:
+    """Convert a notebook to a self-contained page in `folder`, and return the page's path."""
+    notebook = nbformat.read(path, as_version=4)
+    resources = {
+        "files": _embedded_files(),
+        "title": notebook.metadata.get("title", path.stem),
+        "has_formulas": any(re.search(r"\$|\\begin\{", cell.source) for cell in notebook.cells),
+    }
+    exporter = SlidesExporter(template_file="page.html.j2", extra_template_paths=[str(TEMPLATES)])  # type: ignore[no-untyped-call]
+    html, _ = exporter.from_notebook_node(notebook, resources)
+    html = PICTURE.sub(lambda found: unquote(found[1]), html)  # An image couldn't use the page's font.
+    folder.mkdir(parents=True, exist_ok=True)
+    page = folder / f"{path.stem}.html"
+    page.write_text(html, encoding="utf-8")
+    return page
+
+
+def write_handout(browser: Browser, page: Path) -> Path:
+    """Print every step of a page, without the notes, to an A4 PDF beside it. Return the PDF's path."""
+    handout = page.with_suffix(".pdf")
+    with browser.new_page() as tab:
+        tab.goto(f"{page.resolve().as_uri()}?handout")
+        tab.evaluate("Promise.all([document.fonts.ready, window.MathJax?.startup.promise])")
+        tab.pdf(path=handout, prefer_css_page_size=True, print_background=True, tagged=True)
+    return handout
+
+
+def main() -> None:
+    """Write the chosen lectures to `build/lectures`, and print their paths."""
+    tolerate_any_encoding()
+    parser = argparse.ArgumentParser("python -m tools.lectures", description=__doc__)
+    parser.add_argument("names", nargs="*", metavar="NAME", help="a lecture, such as consensus (default: all)")
+    known = notebooks()
+    names = parser.parse_args().names or list(known)
+    for name in names:
+        if name not in known:
+            parser.error(f"there is no lecture {name!r}; there are: {', '.join(known)}")
+    try:
+        pages = [write_page(known[name], OUTPUT) for name in names]
+    except DownloadError as error:
+        raise SystemExit(str(error)) from error
+    print(*pages, sep="\n")
+    with sync_playwright() as driver:
+        if browser := paper._launch(driver.chromium):
+            for page in pages:
+                print(write_handout(browser, page))
+        else:
+            print("The handouts need Chromium, Chrome or Edge, and none was found.")
+
+
+if __name__ == "__main__":
+    main()
