@@ -10,6 +10,7 @@ from playwright.sync_api import Browser, sync_playwright
 
 from distlib._console import tolerate_any_encoding
 from tools import paper, slides
+from tools.lectures import DownloadError, notebooks, write_handout, write_page
 from tools.site import ROOT, UnavailableError, check, lite, wheels
 from tools.site.links import ARCHIVE, EDITIONS, add_links
 from tools.site.source import write_archive
@@ -31,6 +32,15 @@ def write_slides(pages: Path, chapter: str) -> None:
         (pages / f"{chapter}.slides.html").write_text(redirect, encoding="utf-8")
     else:
         slides.write_deck(pages, chapter)
+
+
+def add_lectures(browser: Browser | None, folder: Path) -> None:
+    """Write every lecture's page and, if there is a browser, its handout."""
+    print("Making the lectures", flush=True)
+    for notebook in notebooks().values():
+        page = write_page(notebook, folder)
+        if browser:
+            write_handout(browser, page)
 
 
 def add_lite(browser: Browser, folder: Path, source: str, lock_file: Path | None) -> int:
@@ -59,6 +69,10 @@ def build(html: Path, site: Path, browser: Browser | None, source: str, lock_fil
             lite_bytes = add_lite(browser, site / "lite", source, lock_file)
         except UnavailableError as error:
             warnings.append(f"THE SITE HAS NO JUPYTERLITE, so students can't run or reach their notebooks. {error}")
+    try:
+        add_lectures(browser, site / "lectures")
+    except DownloadError as error:
+        warnings.append(f"THE SITE HAS NO LECTURES. {error}")
     for language, folder in EDITIONS.items():
         print(f"Making the slides ({language})", flush=True)
         for chapter in lectures():

@@ -1,4 +1,4 @@
-"""Link the site's copy of the pages to the notebooks, the slides, the PDF and the source, where these exist."""
+"""Link the site's copy of the pages to the notebooks, lectures, slides, PDF and source, where these exist."""
 
 from __future__ import annotations
 
@@ -35,6 +35,14 @@ def add_links(site: Path, language: str, lite_bytes: int) -> None:
         megabytes = ceil((size_bytes or target.stat().st_size) / 1e6)
         return str(WORDS[language][kind].format(address=address, megabytes=megabytes))
 
+    def lecture_links(page: Path, name: str) -> list[str]:
+        files = {"lecture": site / f"lectures/{name}.html", "handout": site / f"lectures/{name}.pdf"}
+        return [link(kind, page, file) for kind, file in files.items() if file.exists()]
+
+    plan = edition / "book/teaching.html"
+    for lecture in site.glob("lectures/*.html"):
+        file_name = re.escape(f">{lecture.stem}.ipynb</span></code>")
+        insert(plan, file_name, "<br>" + " · ".join(lecture_links(plan, lecture.stem)))
     if (pdf := edition / "whole_book.pdf").exists():
         insert(cover, '<p class="cover-note">.*?</p>', f'<p class="cover-note">{link("pdf", cover, pdf)}</p>')
     insert(manual, '<section id="run-it-yourself">.*?</h2>', f"<p>{link('source', manual, site / ARCHIVE)}</p>")
@@ -47,6 +55,7 @@ def add_links(site: Path, language: str, lite_bytes: int) -> None:
             to_notebook = (page, site / "lite/lab/index.html", f"?path={notebook}", lite_bytes)
             links.append(link("chapter", *to_notebook))
             _replace_notes(page, link("experiment", *to_notebook))
+        links += lecture_links(page, page.stem)
         if (deck := page.with_suffix(".slides.html")).exists() and not page.name.startswith("lab_"):
             links.append(link("slides", page, deck))
         if links:
