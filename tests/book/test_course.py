@@ -22,7 +22,7 @@ def chapters_in(cell):
 
 
 PLAN = prose_of("book/teaching")
-WEEKS = [chapters_in(cell) for cell in re.findall(r"(?m)^\| \d+ \|([^|]*)\|", PLAN)]
+WEEKS = [chapters_in(cell) for cell in re.findall(r"(?m)^\| \d+ \|([^|]*)\|", PLAN.partition("### Lectures")[0])]
 CORE = [chapter for week in WEEKS for chapter in week]
 ELECTIVES = [chapter for cell in re.findall(r"(?m)^\|([^|]*)\| \d+ \|", PLAN) for chapter in chapters_in(cell)]
 ORDER = [page.removeprefix("chapters/") for page in pages_in_order()]

@@ -4,9 +4,8 @@ from pathlib import Path
 
 import nbformat
 import pytest
-from playwright.sync_api import sync_playwright
 
-from tools import lectures, paper
+from tools import lectures
 from tools.site.links import ARCHIVE, add_links
 
 OVERFLOW = """() => {
@@ -29,13 +28,9 @@ IS_LAST_STEP = "Reveal.isLastSlide() && !Reveal.availableFragments().next"
 
 
 @pytest.fixture
-def tab():
-    with sync_playwright() as driver:
-        browser = paper._launch(driver.chromium)
-        if browser is None:
-            pytest.skip("Chromium is not installed")
-        yield browser.new_context(viewport={"width": 1280, "height": 720}, offline=True).new_page()
-        browser.close()
+def tab(browser):
+    with browser.new_context(viewport={"width": 1280, "height": 720}, offline=True) as context:
+        yield context.new_page()
 
 
 def present(tab, page):
