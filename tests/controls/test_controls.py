@@ -38,10 +38,6 @@ def table_of(chapter):
     return import_module(name_of(path)).CONTROLS if path.exists() else {}
 
 
-def has_rare_mistake(chapter, name):
-    return any(mistake.is_rare for mistake in table_of(chapter)[name])
-
-
 CLAIMS = [(chapter, name) for chapter in CHAPTERS for name in table_of(chapter)]
 CONTROLS = [(chapter, name, mistake) for chapter, name in CLAIMS for mistake in table_of(chapter)[name]]
 
@@ -86,10 +82,9 @@ def test_a_check_fails_with_the_mistake_that_it_rules_out(chapter, name, mistake
     assert fails(chapter, name, mistake), "enlarge the instance, or narrow the claim's words"
 
 
-@pytest.mark.parametrize(
-    ("chapter", "name"),
-    [pytest.param(*each, marks=pytest.mark.slow if has_rare_mistake(*each) else pytest.mark.sweep) for each in CLAIMS],
-)
+@pytest.mark.sweep
+@pytest.mark.parametrize(("chapter", "name"), CLAIMS)
 def test_a_check_passes_without_a_mistake_in_as_many_runs_as_its_controls_get(chapter, name):
     _, words = claim_named(chapter, name)
-    claim(words, **results_of(chapter, name, Mistake(), RARE_FACTOR if has_rare_mistake(chapter, name) else 1))
+    is_rare = any(mistake.is_rare for mistake in table_of(chapter)[name])
+    claim(words, **results_of(chapter, name, Mistake(), RARE_FACTOR if is_rare else 1))

@@ -1,8 +1,8 @@
 """Choose the cells of a new release that every later change must run: ``python -m tests.promise.choose_cells``.
 
 Running every cell of every release would take longer with each release, mostly to repeat the same searches. We run each
-distinct cell once, here, and go through them from the cheapest to the dearest. A cell is chosen if it is cheap, reaches
-a line of the package that no chosen cell reaches, or uses a keyword argument or an attribute that none uses.
+distinct cell once, here, and go through them in order of increasing cost. A cell is chosen if it is cheap, reaches
+a line of the package that no chosen cell reaches, or uses a keyword argument that none uses.
 
 Only the records and the package are read, so the chapters can be rewritten freely. Earlier choices never change.
 The script needs Linux, and Python 3.12 or newer, which can record lines without slowing the searches down.
@@ -11,6 +11,7 @@ The script needs Linux, and Python 3.12 or newer, which can record lines without
 import ast
 import multiprocessing
 import os
+import re
 import sys
 import time
 from bisect import insort
@@ -41,21 +42,19 @@ class Cell:
     seconds: dict
     """The processor time of each of its statements, and of each statement that it needs."""
     uses: set
-    """The package's lines that it reaches, and its keyword arguments and attributes."""
+    """The package's lines that it reaches, and its keyword arguments."""
 
 
 def code_of(release, chapter):
     return sources(promise_of(release)["notebooks"][chapter])
 
 
-def names_in(source):
-    """Yield a cell's attributes, and its keyword arguments with the name of the function that takes each."""
+def keywords_in(source, notebook):
+    """Yield a cell's keyword arguments with their functions' names, unless its notebook defines the function."""
+    own = re.findall(r"^(?:def|class) (\w+)", "\n".join(notebook), re.MULTILINE)
     for node in ast.walk(ast.parse(source)):
-        if isinstance(node, ast.Attribute):
-            yield node.attr
-        elif isinstance(node, ast.Call):
-            function = ast.unparse(node.func).rpartition(".")[2]
-            yield from (f"{function}({keyword.arg}=)" for keyword in node.keywords)
+        if isinstance(node, ast.Call) and (function := ast.unparse(node.func)) not in own:
+            yield from (f"{function.rpartition('.')[2]}({keyword.arg}=)" for keyword in node.keywords)
 
 
 def notebooks_to_measure():
@@ -101,7 +100,7 @@ def measure(notebook):
             seconds[place] = time.process_time() - began
         if number in numbers:
             costs = {(release, chapter, place): seconds[place] for place in needed_by([number], statements)}
-            cells.append(Cell(release, chapter, number, costs, lines.union(names_in(code[number]))))
+            cells.append(Cell(release, chapter, number, costs, lines.union(keywords_in(code[number], code))))
     return cells
 
 

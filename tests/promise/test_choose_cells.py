@@ -1,6 +1,6 @@
 """An expensive cell of a release is chosen only for something that no cheaper cell does."""
 
-from tests.promise.choose_cells import Cell, choose, names_in
+from tests.promise.choose_cells import Cell, choose, keywords_in
 
 
 def chosen(*cells, already_used=()):
@@ -20,5 +20,6 @@ def test_a_cell_is_cheap_only_if_what_it_needs_is_cheap_or_runs_anyway():
     assert chosen(({"a": 9}, {1}), ({"a": 9, "b": 0.01}, set()), ({"c": 9, "d": 0.01}, set())) == [0, 1]
 
 
-def test_a_keyword_counts_separately_for_each_function():
-    assert {*names_in("tpc.banks(size=2), servers(size=3)")} == {"banks", "banks(size=)", "servers(size=)"}
+def test_a_keyword_counts_separately_for_each_function_that_the_notebook_does_not_define():
+    found = keywords_in("tpc.banks(size=2), servers(size=3), banks(mine=1)", ["def banks(mine): ..."])
+    assert {*found} == {"banks(size=)", "servers(size=)"}
