@@ -1,8 +1,8 @@
 """Synchronous primary-standby replication, with a monitor that promotes the standby when heartbeats stop.
 
 The primary acknowledges a write only after the standby has stored it. A promoted standby ignores replication messages,
-which fences the old primary: it can never acknowledge another write. After a failover only one replica remains, so an
-operator has to set up a new standby before the system can survive another failure.
+which fences the old primary: it can acknowledge only writes that the standby already has. After a failover only one
+replica remains, so an operator has to set up a new standby before the system can survive another failure.
 
 Messages may be lost, duplicated, delayed or reordered. Any node may crash and later recover from the state on its disk.
 
