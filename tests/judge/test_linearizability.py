@@ -350,3 +350,8 @@ def test_linearizability_can_be_checked_on_a_run_or_as_an_invariant() -> None:
 def test_an_ill_formed_history_is_rejected(records: list[Any], message: str) -> None:
     with pytest.raises(ValueError, match=message):
         History(records)
+
+
+def test_a_read_of_a_counter_may_see_an_addition_that_begins_at_the_instant_when_the_read_ends():
+    history = [done("ann", "read", result=1, at=(0, 1)), done("bob", "add", 1, result=1, at=(1, 2))]
+    assert check_linearizable(history, counter()).answer == "yes"

@@ -319,3 +319,8 @@ def test_a_participant_that_forgets_must_be_asked_to_prepare_only_once(messages,
         stop_at_violation=True,
     )
     assert bool(found.violations) == pays_twice
+
+
+def test_each_row_of_the_crash_table_shows_a_crash_directly_after_its_effect():
+    table = repr(tpc.crash_table(tpc.banks(2), "How each bank ends."))
+    assert "nothing yet: untouched, untouched; prepare → p1: aborted, aborted;" in table
