@@ -354,4 +354,4 @@ def test_an_ill_formed_history_is_rejected(records: list[Any], message: str) -> 
 
 def test_a_read_of_a_counter_may_see_an_addition_that_begins_at_the_instant_when_the_read_ends():
     history = [done("ann", "read", result=1, at=(0, 1)), done("bob", "add", 1, result=1, at=(1, 2))]
-    assert check_linearizable(history, counter()).answer == "yes"
+    assert check_linearizable(history, counter()).answer == "linearizable"
