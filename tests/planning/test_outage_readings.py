@@ -205,3 +205,10 @@ def test_malformed_groups_of_names_are_refused(groups):
 
 def test_a_misspelt_name_of_a_host_gets_a_warning():
     assert "'bd1'" in report([("db1", 1, 2)], columns={"same_host": [["db1", "bd1"]]})["warning"]
+
+
+def test_a_time_that_may_be_the_end_gets_a_warning_even_without_an_earlier_one():
+    rows = table("host,restarted_at,downtime_minutes; a,@10,240; b,@11,60")
+    assert pasted(rows, report(rows, YEAR)["warning"]) == [60]
+    rows[0][1] = "started_at"
+    assert "warning" not in report(rows, YEAR)

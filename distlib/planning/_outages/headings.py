@@ -59,6 +59,11 @@ def find_columns(header: Sequence[str], values: Sequence[Collection[str]], state
     return _with_times_of_day(found, header, values)
 
 
+def names_a_start(heading: str) -> bool:
+    """Return whether a heading fits the start from the beginning of a word, which "restarted" doesn't."""
+    return any(re.search(rf"\b({pattern})", words(heading)) for pattern in _PATTERNS["start"])
+
+
 def holds_states(heading: str, cells: Collection[str], may_be_log: bool) -> bool:
     """Return whether a column may say which rows are outages. In a log, any two words may do so."""
     if not 2 <= len(cells) <= 30:

@@ -14,6 +14,7 @@ from typing import Any
 
 from distlib.planning._outages.columns import Layout, as_line, as_setting, cells_in, choose_layout, plausible_layouts
 from distlib.planning._outages.events import Event, Outage, pair_events
+from distlib.planning._outages.headings import names_a_start
 from distlib.planning._outages.names import doubts_about_names, server_names, similar_names
 from distlib.planning._outages.sources import Row, read_table
 from distlib.planning._outages.states import known_states, listed, mixes_up_and_down
@@ -55,7 +56,7 @@ def read_history(
         settings = [as_setting(candidate) for candidate, _ in _readings(layouts, period, date_format)]
         raise ValueError(f"{error}{_offer(settings)}") from None
 
-    doubts = [*table.warnings, *_doubts_about_hosts(layout)]
+    doubts = [*table.warnings, *_doubts_about_hosts(layout), *_doubts_about_the_start(layout)]
     if len(layouts) > 1:
         settings, differs = _compare(layout, history, _readings(layouts, period, date_format))
         if differs or len(layouts) == limit:
@@ -80,6 +81,17 @@ def _doubts_about_hosts(layout: Layout) -> Iterator[str]:
             f"{as_line(layout.settings | {'same_host': groups})}\n"
             f"{as_line(layout.settings | {'same_host': []})}"
         )
+
+
+def _doubts_about_the_start(layout: Layout) -> Iterator[str]:
+    """Warn if the only time beside a duration may be the end, which no row can contradict."""
+    if "duration" in layout.positions and "start" not in layout.settings:
+        heading = layout.header[layout.positions["start"][0]]
+        if not names_a_start(heading):
+            yield (
+                f"{heading!r} counts as the start of each outage. If it is the end, the file needs a column of starts. "
+                f"Otherwise, paste this line.\n{as_setting(layout)}"
+            )
 
 
 def _readings(
