@@ -13,6 +13,7 @@ from distlib.project.grader._leader_terms import WRITE, LeaderTerm
 from distlib.project.grader.cluster_state import Moment
 from distlib.project.grader.scenarios import TIMES, cluster
 from distlib.project.grader.scoring import Check, Failed, Project, Result
+from distlib.project.grader.student_process import TooMuchError
 from distlib.project.messages import Request
 from distlib.runtimes.trace import Event, Kind, Trace
 from tests.project import solution
@@ -31,6 +32,14 @@ class Chatting(solution.Server):
 def test_an_endless_exchange_of_messages_exceeds_the_budget_and_scores_no_points():
     failed = first_failure(Chatting, checks_of(4))
     assert "so this check scores no points. The budget is the same on every machine" in failed.says
+
+
+def test_a_check_that_exceeds_its_budget_after_some_states_scores_no_points():
+    def tries(student):
+        yield from range(3)
+        raise TooMuchError
+
+    assert "exceeded its budget after 3 states" in first_failure(solution.Store, [Check("long", 1, tries)]).says
 
 
 def test_a_check_that_times_out_is_reported_as_not_graded(monkeypatch):
