@@ -161,7 +161,9 @@ class Exploration:
 
     @property
     def _visited(self) -> str:
-        return re.sub(r"^(?:all|the first|the) (1 (timed )?state)s", r"\1", self.tried)
+        """The same as `tried`, but in the singular for one state."""
+        tried = re.sub(r"^the first 1 ((timed )?state)s", r"the first \1", self.tried)
+        return re.sub(r"^(?:all|the) (1 (timed )?state)s", r"\1", tried)
 
     @property
     def _in_brief(self) -> str:
