@@ -44,6 +44,27 @@ def test_a_timer_fires_once_at_any_time_and_not_after_it_was_cancelled() -> None
     assert found == {()}
 
 
+def test_a_crash_does_not_renew_a_timers_limit() -> None:
+    @dataclass(frozen=True)
+    class Ticker(Node):
+        def on_start(self, saved):
+            return self, (SetTimer("tick", 1),)
+
+        def on_timer(self, name):
+            return self, (Send("keeper", "tick"),)
+
+    @dataclass(frozen=True)
+    class Sink(Node):
+        def on_start(self, saved):
+            return self, ()
+
+        def on_message(self, source, message):
+            return self, ()
+
+    one_tick = {"one tick": lambda world: len(world.in_flight) <= 1}
+    assert explore({"ticker": Ticker(), "keeper": Sink()}, crashes=1, timers=1, messages="multiset", always=one_tick)
+
+
 def test_a_timer_may_have_a_limit_of_its_own() -> None:
     def asked(limit: Any) -> int:
         nodes = {"keeper": Keeper(True), "customer": Customer(patience=5)}
