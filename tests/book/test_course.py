@@ -81,7 +81,7 @@ def reading_in(week):
     return words_in(WEEKS[week - 1]) + sum(len(text.split()) for text in assignments.get(week, []))
 
 
-@pytest.mark.parametrize("week", range(1, 13), ids=[" and ".join(week) for week in WEEKS])
+@pytest.mark.parametrize("week", range(1, 13))
 def test_a_week_and_its_assignment_have_as_many_words_as_the_plan_says(week):
     stated = re.search(rf"(?m)^\| {week} \|.* ([\d,]+) \|$", PLAN)[1]
     assert reading_in(week) == pytest.approx(int(stated.replace(",", "")), abs=1000), (
