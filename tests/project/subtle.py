@@ -63,6 +63,10 @@ SUBTLE = {
     "a restart forgets the locks": (8, restart_without("locks", "Map()")),
     "an installed snapshot lacks the locks": (8, install_without("locks")),
     "a late prepare locks a key again": (8, (" or self.is_executed(swap.client, swap.serial)", "")),
+    "a participant overwrites the lock that its group holds as a coordinator": (
+        8,
+        ("swap) != swap or", "swap) != swap and locks[swap.high].high == swap.high or"),
+    ),
     "a late commit releases another swap's lock": (
         8,
         ("self.state.locks.get(swap.high) == swap", "swap.high in self.state.locks"),

@@ -18,7 +18,7 @@ COMPLETE_STORE = "further"
 STEP_OF = {
     **dict.fromkeys([store.replaces], 3),
     **dict.fromkeys([store.waits, store.rivals, store.anybody, store.five], 4),
-    **dict.fromkeys([store.cuts, store.cuts_late, store._commit_index_below_snapshot], 5),
+    **dict.fromkeys([store.cuts, store.cuts_late], 5),
     **dict.fromkeys([store.reads_truly], 6),
     **dict.fromkeys([shards.moves, shards.comes_late, shards.keeps_serving, shards.moves_once], 7),
     **dict.fromkeys([shards.swaps, shards.crosses, shards.outlives, shards._swap_reaches_deposed_leader], 8),
