@@ -20,6 +20,7 @@ from distlib.byzantine import Byzantine
 from distlib.mathematics.latency import Constant
 from distlib.node import Complete, Invoke, Node, ReadClock, Send, SetTimer
 from distlib.runtimes.explorer._timed import search
+from distlib.runtimes.explorer._timed.zones import FINE, NOW, Zone
 from distlib.runtimes.explorer.verdict import Verdict
 from distlib.runtimes.run import InvariantViolated
 from distlib.runtimes.simulator.event_queue import Span
@@ -421,6 +422,14 @@ def test_a_lease_far_longer_than_any_delay_is_decided_on_the_default_network(dri
     for seconds, verdict in ((limit - 1e-6, Verdict.HOLDS), (limit + 1e-6, Verdict.VIOLATED)):
         nodes = {"landlord": protocols.Landlord(), "a": Guest(seconds), "b": Guest(seconds)}
         assert check((nodes, always), Timing(drift, (0, longest))).verdict is verdict
+
+
+@pytest.mark.parametrize(("least_age", "is_blurred"), [(10, False), (11, True)])
+def test_a_zone_reports_that_it_has_blurred_an_age_with_no_upper_bound(least_age, is_blurred):
+    """The search relies on this report to start again when it raises its ceiling."""
+    zone, reading = Zone([NOW]), 2
+    zone.require(reading, NOW, -least_age * FINE)
+    assert zone.wait([], [reading], ceiling=10 * FINE) == ((0, math.inf, -10 * FINE, 0), is_blurred)
 
 
 @dataclass(frozen=True)
