@@ -158,6 +158,14 @@ def test_a_member_holds_a_post_back_until_it_has_heard_from_every_member():
     assert ann.texts() == ("X", "Y")
 
 
+def test_a_duplicate_of_a_post_that_is_held_back_is_neither_held_nor_relayed_again():
+    second = bc.Post("bob", "Y", Map(bob=2))
+    ann, relayed = bc.FifoMember("ann", ("bob", "cat"), relays=True).on_message("bob", second)
+    assert ann.held == (second,)
+    assert relayed
+    assert ann.on_message("cat", second) == (ann, ())
+
+
 def test_the_example_has_the_total_order_given_in_the_chapter():
     times = bc.lamport_times(bc.EXAMPLE)
     assert sorted(times, key=lambda name: (times[name], name)) == ["a1", "b1", "c1", "a2", "b2", "a3", "b3", "c2"]
