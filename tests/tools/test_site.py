@@ -85,6 +85,12 @@ def test_a_notebook_hides_its_bet_and_shows_a_cell_that_starts_processes_as_text
     assert "make lab" in source_of(cell)
 
 
+def test_a_notebook_already_describes_its_language_as_the_browsers_kernel_will():
+    """Otherwise opening the notebook would change it, and the browser's saved copy would hide later corrections."""
+    language = json.loads(as_in_lite(ROOT / "chapters/tools.ipynb"))["metadata"]["language_info"]
+    assert (language["codemirror_mode"], language["version"]) == ({"name": "python", "version": 3}, "3.8")
+
+
 def test_a_lab_says_where_it_can_run():
     notebook = json.loads(as_in_lite(ROOT / "chapters/caching/lab_valkey.ipynb"))
     assert "not run it" in source_of(notebook["cells"][1])
