@@ -10,6 +10,7 @@ import json
 import re
 from typing import Any
 
+from distlib import _listing
 from distlib.browser import cells, figure_to_game
 from distlib.browser._board.board import Board
 from distlib.browser._board.display import Display
@@ -24,8 +25,8 @@ MOST_BOARDS = 4
 PUZZLE = re.compile(r'\bpuzzle\("([^"]+)"\)')
 """Matches the code of a puzzle's cell, capturing the puzzle's name."""
 
-_boards: dict[tuple[str, str, int | str], tuple[Board, str]] = {}
-"""The boards that were opened most recently, by cell, each with the run that its figure shows."""
+_boards: dict[tuple[str, str, int | str], tuple[Board, str, _listing.Edits]] = {}
+"""The latest boards, by cell, each with the run that its figure shows and the edits of listings in its code."""
 
 
 class _NoGameError(Exception):
@@ -42,8 +43,10 @@ def ask(code: str, page: str, number: int | str, question: str, run: str = "", i
         if cell not in _boards:
             if len(_boards) == MOST_BOARDS:
                 del _boards[next(iter(_boards))]
-            _boards[cell] = _open(cell, is_figure=is_figure)
-        board, drawn = _boards[cell]
+            _boards[cell] = *_open(cell, is_figure=is_figure), _listing.in_force
+        board, drawn, edits = _boards[cell]
+        if edits != _listing.in_force:
+            _listing.enforce(edits)
         try:
             found = _answer(board, question, run, drawn)
         except Exception:  # a display may not suit edited code, whereas the default suits any

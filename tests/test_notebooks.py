@@ -6,6 +6,7 @@ to small faulty examples, where it must find some. nbval checks separately that 
 
 from __future__ import annotations
 
+import json
 import re
 import subprocess
 import sys
@@ -16,10 +17,11 @@ import pytest
 
 from tests.book.page_rules import unnamed_pictures
 from tests.repository import NOTEBOOKS, ROOT, code_cells, read, short, source_of
+from tools._chapter.listings import is_listing, refresh, wide_lines
 
 LONGEST_CELL_LINES = 30
 LONGEST_PROTOCOL_LINES = 45
-"""The limit for a cell tagged `protocol`, which has to hold a whole class."""
+"""The limit for a cell tagged `protocol` or `listing`, which may have to hold a whole class."""
 
 
 def execution_faults(notebook: dict[str, Any]) -> list[str]:
@@ -42,10 +44,23 @@ def long_cells(notebook: dict[str, Any]) -> list[str]:
     """Return the code cells that exceed the line limit."""
     faults = []
     for number, cell in enumerate(code_cells(notebook), start=1):
-        limit = LONGEST_PROTOCOL_LINES if "protocol" in cell["metadata"].get("tags", ()) else LONGEST_CELL_LINES
+        is_protocol = is_listing(cell) or "protocol" in cell["metadata"].get("tags", ())
+        limit = LONGEST_PROTOCOL_LINES if is_protocol else LONGEST_CELL_LINES
         if (lines := len(source_of(cell).splitlines())) > limit:
             faults.append(f"code cell {number} has {lines} lines")
     return faults
+
+
+def stale_listings(notebook: dict[str, Any]) -> list[str]:
+    """Return the IDs of the cells whose listings differ from the library's code, or that lack the tag."""
+    cells = code_cells(notebook)
+    fresh = [{**cell, "source": source_of(cell)} for cell in cells]
+    refresh(fresh)
+    return [
+        cell["id"]
+        for cell, new in zip(cells, fresh, strict=True)
+        if source_of(cell) != new["source"] or ("@listing(" in new["source"] and not is_listing(cell))
+    ]
 
 
 def churn(notebook: dict[str, Any]) -> list[str]:
@@ -90,6 +105,12 @@ class TestNotebook:
     def test_no_code_cell_is_long(self, path: Path) -> None:
         assert long_cells(read(path)) == [], "split the cell, or tag it `protocol` if it holds one class"
 
+    def test_every_listing_is_the_code_of_the_library(self, path: Path) -> None:
+        assert stale_listings(read(path)) == [], "tag each of these cells `listing`, and run `make chapter`"
+
+    def test_every_listing_fits_the_page(self, path: Path) -> None:
+        assert wide_lines(read(path)["cells"]) == [], "break these lines in the library, and run `make chapter`"
+
     def test_there_is_no_volatile_metadata(self, path: Path) -> None:
         assert churn(read(path)) == [], "run `make chapter`"
 
@@ -106,6 +127,14 @@ def test_distlib_is_not_shadowed_in_a_folder_of_notebooks(folder: Path) -> None:
     asked = [sys.executable, "-c", "import distlib; print(distlib.__file__)"]
     answer = subprocess.run(asked, cwd=folder, capture_output=True, encoding="utf-8", check=True)
     assert Path(answer.stdout.strip()) == ROOT / "distlib" / "__init__.py"
+
+
+def test_only_listings_use_names_that_their_notebook_does_not_define() -> None:
+    command = [sys.executable, "-m", "ruff", "check", "--isolated", "--select=F821", "--output-format=json", "chapters"]
+    found = json.loads(subprocess.run(command, cwd=ROOT, capture_output=True, encoding="utf-8", check=False).stdout)
+    cells = {name: read(Path(name))["cells"] for name in {each["filename"] for each in found}}
+    faults = [each for each in found if not is_listing(cells[each["filename"]][each["cell"] - 1])]
+    assert [f"{each['filename']}, cell {each['cell']}: {each['message']}" for each in faults] == []
 
 
 def cell(source: str, count: int | None = 1, *outputs: dict[str, Any], **metadata: Any) -> dict[str, Any]:
@@ -134,6 +163,15 @@ def test_an_error_and_a_warning_in_the_output_are_found() -> None:
 
 def test_a_long_cell_is_found() -> None:
     assert long_cells(notebook_of(cell("\n".join("x" * 31)))) == ["code cell 1 has 31 lines"]
+
+
+def test_a_listing_that_differs_from_the_library_is_found() -> None:
+    imports = cell("from distlib import listing\nfrom distlib.consistency import voting as vote")
+    listing = cell("source(vote.Replica.on_store)", tags=["listing"]) | {"id": "store"}
+    refresh([imports, listing])
+    assert stale_listings(notebook_of(imports, listing)) == []
+    listing["source"] = listing["source"].replace("<=", "<")
+    assert stale_listings(notebook_of(imports, listing)) == ["store"]
 
 
 def test_volatile_metadata_is_found() -> None:

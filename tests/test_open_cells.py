@@ -13,6 +13,7 @@ import numpy as np
 import pytest
 
 from tests.repository import ROOT, code_cells, python_of, read
+from tools._chapter.listings import is_listing
 from tools.bundle_python import used
 
 WITHOUT_A_MODEL = ("lab_", "index", "project", "questions", "summary", "limits_of_consensus")
@@ -124,7 +125,8 @@ def rerun_faults(sources):
 
 @pytest.mark.parametrize("page", [page for page in NOTEBOOKS if "/lab_" not in page])  # labs change real systems
 def test_running_an_earlier_cell_again_gives_the_same_result(page):
-    faults = rerun_faults([python_of(cell) for cell in cells_of(page)])
+    # A listing neither reads nor binds the notebook's names.
+    faults = rerun_faults(["" if is_listing(cell) else python_of(cell) for cell in cells_of(page)])
     assert not faults, "\n".join([*faults, "Give each cell a variable or a generator of its own."])
 
 

@@ -3,6 +3,8 @@
     python -m tools.chapter transactions/two_phase_commit
     python -m tools.chapter transactions/two_phase_commit --check
 
+First, the cells that are tagged `listing` are rewritten from the library.
+
 The cells run in order in a fresh kernel, which starts in the notebook's directory as a reader's would. If a cell fails,
 we report its source and its error and leave the file unchanged. Otherwise the file is replaced atomically. Drawings are
 stored as images, which every viewer can show (see `tools.stored_figures`).
@@ -42,6 +44,7 @@ from nbclient.exceptions import CellExecutionError, CellTimeoutError
 from book.checks import collapse, folded_cells
 from distlib._console import tolerate_any_encoding
 from distlib.figures._folding import TAG
+from tools._chapter.listings import UnlistableError, refresh
 from tools._chapter.redirects import Redirects, write_redirects
 from tools._chapter.stale_numbers import stale_numbers
 from tools._lab.folded_outputs import fold_output
@@ -252,6 +255,7 @@ def process(path: Path, *, check: bool, timeout_seconds: int, tell: Tell, named:
     notebook = load(old)
     before = [cell.get("outputs", []) for cell in notebook.cells]
     tell(f"{path}")
+    refresh(notebook.cells)
     begun = time.monotonic()
     run(notebook, path.parent, timeout_seconds, tell)
     for cell, outputs in zip(notebook.cells, before, strict=True):
@@ -350,7 +354,7 @@ def main(arguments: Sequence[str] | None = None) -> int:
             process(path, check=options.check, timeout_seconds=options.timeout, tell=tell, named=named)
             for path in paths
         ]
-    except ChapterError as error:
+    except (ChapterError, UnlistableError) as error:
         print(f"{error}\n\nThe file has not been changed.", file=sys.stderr)
         return 1
     return 0 if all(passed) else 1

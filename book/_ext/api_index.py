@@ -28,7 +28,7 @@ MAIN_PAGE: Final[dict[str, Names]] = {
         "distlib.runtimes.explorer.start_states": ["begun"],
         "distlib.runtimes.manual_run": ["Play", "Choice"],
     },
-    "analysing": {"distlib": ["shorten", "leave_out", "explain", "claim"]},
+    "analysing": {"distlib": ["shorten", "leave_out", "explain", "claim", "listing"]},
     "drawing": {
         "distlib": ["spacetime", "board", "operations", "plot", "table", "dial", "dials", "Dial", "source"],
         "distlib.figures.shapes": ["ring", "graph", "rows"],

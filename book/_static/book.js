@@ -75,7 +75,7 @@ document.addEventListener("toggle", makeFormulasReachable, { capture: true }); /
 document.addEventListener("opened", makeFormulasReachable); // a bet's result has been revealed
 
 /* Give each line of a listing its own element, so that a long line can wrap with a hanging indent. A shortened caption
- * counts as part of one line. */
+ * counts as part of one line, and a listing's hidden decorator as part of the next. */
 book.splitLines = (listing) => {
   if (listing.querySelector(".line")) return;
   const indent = (html) => html.replace(/<[^>]*>/g, "").search(/[^ ]|$/);

@@ -3,7 +3,7 @@
 Before each cell we keep a checkpoint: the global names, and a fingerprint of their values. Putting the names back
 undoes the later cells, unless one of them changed a value in place, for example by drawing from a generator. The
 fingerprint then differs, so we go further back, to before the value was made. Only a new process undoes a change to a
-library.
+library, except for the edits of listings, which a checkpoint records.
 """
 
 from __future__ import annotations
@@ -23,6 +23,7 @@ import numpy as np
 from matplotlib.artist import Artist
 
 from book.kernel.libraries import Libraries
+from distlib import _listing
 from distlib.runtimes.explorer.verdict import Exploration
 from distlib.runtimes.run import Run
 from distlib.runtimes.trace import Trace
@@ -88,6 +89,16 @@ def _random_states() -> bytes:
     return pickle.dumps((random.getstate(), NUMPY_RANDOM.get_state()))
 
 
+@contextmanager
+def _without_edits() -> Iterator[None]:
+    """Undo the listings' edits for a moment, so that they don't look like changes that can't be undone."""
+    edits = _listing.enforce({})
+    try:
+        yield
+    finally:
+        _listing.enforce(edits)
+
+
 @dataclass(frozen=True)
 class Checkpoint:
     """The state before a cell. `random_states` is None if no cell has used the global generators."""
@@ -96,6 +107,7 @@ class Checkpoint:
     fingerprint: object
     patches: object
     random_states: bytes | None
+    edits: _listing.Edits
 
 
 class History:
@@ -119,7 +131,7 @@ class History:
         """Undo as few cells as possible, until the history leads to `sources`."""
         if self.leads_to(sources):
             return
-        patches = self._libraries.patches()
+        patches = self._patches()
         for number, checkpoint in reversed(list(enumerate(self._checkpoints))):
             is_on_the_way = self.done[:number] == list(sources[:number]) and checkpoint.patches == patches
             if is_on_the_way and checkpoint.fingerprint == self._fingerprint(checkpoint.names):
@@ -131,26 +143,32 @@ class History:
     def running(self, source: str) -> Iterator[None]:
         """Record that the block runs the next cell. If it raises an exception, the cell will have to be undone."""
         if len(self._checkpoints) == len(self.done):
-            names, patches, states = dict(self._names), self._libraries.patches(), _random_states()
+            names, patches, states = dict(self._names), self._patches(), _random_states()
             used = None if states == self._unused_random_states else states
-            self._checkpoints.append(Checkpoint(names, self._fingerprint(names), patches, used))
+            self._checkpoints.append(Checkpoint(names, self._fingerprint(names), patches, used, _listing.in_force))
         self._is_unfinished = True
         with self._libraries.watching_imports():
             yield
         # A library may have cached what it computed for the undone cells, which would hide the patch.
-        if self._has_gone_back and self._libraries.patches() != self._checkpoints[-1].patches:
+        if self._has_gone_back and self._patches() != self._checkpoints[-1].patches:
             raise RestartError
         self.done.append(source)
         self._is_unfinished = False
 
+    def _patches(self) -> object:
+        with _without_edits():
+            return self._libraries.patches()
+
     def _fingerprint(self, names: dict[str, Any]) -> object:
         own = [value for name, value in names.items() if value is not self._given.get(name) and name[:2] != "__"]
-        return fingerprint((own, self._libraries.patched_values()))
+        with _without_edits():
+            return fingerprint((own, self._libraries.patched_values()))
 
     def _restore(self, number: int) -> None:
         checkpoint = self._checkpoints[number]
         self._is_unfinished = self._has_gone_back = True
         del self._checkpoints[number + 1 :], self.done[number:]
+        _listing.enforce(checkpoint.edits)
         self._names.clear()
         self._names.update(checkpoint.names)
         if checkpoint.random_states:

@@ -1,7 +1,8 @@
 """Find the statements of earlier cells that a cell needs, without running any of them.
 
 The analysis follows global names. It sees assignments and the usual ways of changing a collection, but not a change
-that is hidden inside a call, such as a draw from a shared random generator.
+that is hidden inside a call, such as a draw from a shared random generator. An edited listing changes the library,
+so everything below it needs it, whereas nothing needs an unedited one.
 
 >>> print(code_of(needs(["size = 3", "unused = 4", "quorum = size // 2 + 1"], "print(quorum)")))
 size = 3
@@ -17,10 +18,12 @@ from itertools import groupby
 from symtable import symtable
 from typing import NamedTuple
 
+from distlib._listing import checksums, mark_of
+
 DEFINITIONS = (ast.FunctionDef, ast.AsyncFunctionDef, ast.ClassDef, ast.Lambda)
 MUTATORS = {"add", "append", "clear", "discard", "extend", "insert", "pop", "remove", "setdefault", "sort", "update"}
 ANY_NAME = "*"
-"""What ``from module import *`` binds."""
+"""What ``from module import *`` binds, and what an edited listing changes."""
 
 
 class Statement(NamedTuple):
@@ -91,7 +94,11 @@ def _statements(source: str, cell: int) -> list[Statement]:
     found = []
     for tree, text in _split(source) if is_valid(source) else ():
         inner = {name for node in ast.walk(tree) if isinstance(node, DEFINITIONS) for name in _globals(node)}
-        found.append(Statement(cell, tree, text, _reads([tree]), inner & _globals(tree), _binds(tree), _changes(tree)))
+        binds, changes = _binds(tree), _changes(tree)
+        if mark := mark_of(tree):
+            is_edited = repr("".join(checksums(tree).values())) not in map(ast.unparse, mark.args)
+            binds, changes = set(), {ANY_NAME} if is_edited else set()
+        found.append(Statement(cell, tree, text, _reads([tree]), inner & _globals(tree), binds, changes))
     return found
 
 

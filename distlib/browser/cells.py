@@ -27,7 +27,7 @@ from traceback import TracebackException, extract_tb
 from types import ModuleType
 from typing import Any
 
-from distlib import _hooks
+from distlib import _hooks, _listing
 from distlib.analysis.explore import OwnExploration, about
 from distlib.browser.game import Game
 from distlib.browser.translation import _board_words_of, in_its_language, words_of
@@ -165,6 +165,8 @@ def answer(code: str, page: str, number: int | str) -> str:
         cell of an earlier release, `number` is a JSON array of the code that ran before it and the code after it.
     """
     above, after = json.loads(number) if isinstance(number, str) else _CONTEXT(_pages()[page][number])
+    if _listing.enforce({}):  # An edited listing counts only for the code that it came with.
+        games.clear()
     linecache.cache[FILE] = len(code), None, code.splitlines(keepends=True), FILE  # so that errors quote the line
     reader = sys.modules["reader"] = ModuleType("reader")  # dataclasses look up the module that defines them
     before = TAUGHT + above

@@ -1,5 +1,6 @@
 """After any edit, the kernel's names are those that the cells would leave if they ran once from the top."""
 
+import linecache
 import random
 
 import numpy as np
@@ -7,7 +8,9 @@ import pytest
 from tqdm import tqdm
 
 from book.kernel.history import History, RestartError
+from distlib import _listing
 from distlib.consistency import voting
+from tests.test_listing import CARELESS, IMPORTS, NEW, OLD, REPLICA, kept
 
 
 class Chapter:
@@ -21,7 +24,8 @@ class Chapter:
         todo = sources[len(self.history.done) :]
         for source in todo:
             with self.history.running(source):
-                exec(source, self.names)
+                linecache.cache["<cell>"] = len(source), None, source.splitlines(keepends=True), "<cell>"
+                exec(compile(source, "<cell>", "exec"), self.names)
         return list(todo)
 
 
@@ -31,6 +35,7 @@ def chapter():
     yield Chapter()
     random.setstate(of_python)
     np.random.set_state(of_numpy)
+    _listing.enforce({})
 
 
 def test_a_run_resumes_from_the_first_changed_cell_and_forgets_the_later_names(chapter):
@@ -85,6 +90,15 @@ def test_a_patch_to_a_library_is_made_once_and_only_a_restart_undoes_it(chapter,
     assert chapter.run(patch, "a = 2") == ["a = 2"]
     with pytest.raises(RestartError):
         chapter.run("pass")
+
+
+def test_the_edit_of_a_listing_is_made_and_undone_without_a_restart(chapter):
+    chapter.run(IMPORTS, REPLICA, "a = 1")
+    for listing, version in [(CARELESS, OLD), (REPLICA.replace("<=", "=="), OLD), (REPLICA, NEW), (CARELESS, OLD)]:
+        assert chapter.run(IMPORTS, listing, "a = 1") == [listing, "a = 1"]
+        assert kept() == version
+    chapter.run(IMPORTS, "above = 1")
+    assert kept() == NEW
 
 
 def test_a_patch_is_noticed_in_the_cell_that_first_imports_its_library(chapter, monkeypatch, tmp_path):

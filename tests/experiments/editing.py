@@ -2,10 +2,11 @@
 
 import ast
 import io
+import linecache
 import re
 import sys
 import tomllib
-from contextlib import redirect_stdout
+from contextlib import ExitStack, redirect_stdout
 from dataclasses import dataclass
 from types import ModuleType
 from unittest.mock import patch
@@ -13,7 +14,7 @@ from unittest.mock import patch
 import pytest
 
 from book.kernel.needs import code_of, needs
-from distlib import claims
+from distlib import _listing, claims
 from distlib.figures.figure import taken
 from tests.chapters import expected_path, experiments_path
 from tests.repository import ROOT, code_cells, python_of, read, short
@@ -100,8 +101,10 @@ def run_edited(sources, edited, following=0):
     as_for_a_reader = patch.multiple(
         claims, stops_at_failures=False, display=lambda data, raw: print(data["text/plain"])
     )
-    with as_for_a_reader, pytest.MonkeyPatch.context() as patches, taken():
+    with as_for_a_reader, pytest.MonkeyPatch.context() as patches, taken(), ExitStack() as cleanup:
         patches.setitem(sys.modules, "__main__", notebook)
+        patches.setattr(notebook, "display", print, raising=False)  # which IPython provides
+        cleanup.callback(_listing.enforce, {})
         for number, source in enumerate(sources):
             stream = output if number in shown else io.StringIO()
             with redirect_stdout(stream):
@@ -116,6 +119,7 @@ def _part_of(cell, statements):
 
 def _execute(source, names):
     """Run a cell, and print the value of its last line as a notebook would."""
+    linecache.cache["<cell>"] = len(source), None, source.splitlines(keepends=True), "<cell>"  # A listing reads itself.
     tree = ast.parse(source)
     last = tree.body.pop() if tree.body and isinstance(tree.body[-1], ast.Expr) else None
     exec(compile(tree, "<cell>", "exec"), names)

@@ -81,6 +81,11 @@ def test_the_stored_bet_and_passages_for_the_screen_are_not_printed(tmp_path):
     assert [word for word in ("41%", "99", "Drag") if word in text] == ["41%"]
 
 
+def test_a_listing_is_printed_without_its_decorator(tmp_path):
+    body = '<pre><i class="listing-mark">@listing(Bank, "abcd")\n</i>class Bank:</pre>'
+    assert printed(tmp_path, {"a": body}).article.select_one("pre").text == "class Bank:"
+
+
 def test_a_stepwise_figure_is_printed_with_every_step(tmp_path):
     table = {"values": [["1", "2"]], "summaries": ["Asks.", "Wins."], "frames": [[0], [1]], "elements": ["A", "B"]}
     body = f"""<figure class="ds-interactive"><div class="ds-dials"><div class="ds-dial"><input value="0"></div></div>

@@ -41,6 +41,8 @@ def rework(article: Tag, words: Mapping[str, str]) -> None:
     remove_sample_bets(article)
     for caption in article.select(".short-caption"):
         caption.string = '"…"'
+    for mark in article.select(".listing-mark"):
+        mark.extract()
     for listing in article.select("pre"):  # Code is printed in black, and each span would need a tag in the PDF.
         listing.string = listing.get_text()
     for formula in article.select("span.math"):

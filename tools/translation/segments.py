@@ -137,6 +137,8 @@ def in_code(source: str, say: Say, shown: str, defined: Mapping[str, bool] | Non
             changes.append((begin, begin + len(comment), f"# {said}"))
     defined = _defined_strings([source]) if defined is None else defined
     for string in _strings_in(source):
+        if re.search(r"^@listing\(", source, re.MULTILINE) and not string.is_docstring:
+            continue  # A listing with another string would count as edited.
         if string.key is not None and string.key not in defined:
             continue  # The dictionary is the library's, so its keys are in English.
         # A dictionary's key is translated wherever it occurs, because any of those places may look it up.
@@ -163,6 +165,7 @@ class _String(NamedTuple):
     key: str | None
     is_prose: bool
     is_caveat: bool
+    is_docstring: bool
 
 
 @cache
@@ -177,7 +180,7 @@ def _comments(source: str) -> list[tuple[int, str]]:
 def _strings_in(source: str) -> list[_String]:
     """Return the strings in some code. A build goes through each cell several times."""
     tree, lines = ast.parse(source), source.encode().splitlines(keepends=True)
-    lookups, caveats = _lookups(tree), _caveats(tree)
+    lookups, caveats, documenting = _lookups(tree), _caveats(tree), docstrings(tree)
 
     def position(row: int, byte: int | None) -> int:
         return len(b"".join([*lines[: row - 1], lines[row - 1][:byte]]).decode())
@@ -186,7 +189,9 @@ def _strings_in(source: str) -> list[_String]:
     for node, is_prose in _strings(tree):
         begin = position(node.lineno, node.col_offset)
         end = position(node.end_lineno or node.lineno, node.end_col_offset)
-        found.append(_String(node, begin, end, lookups.get(id(node)), is_prose, id(node) in caveats))
+        found.append(
+            _String(node, begin, end, lookups.get(id(node)), is_prose, id(node) in caveats, id(node) in documenting)
+        )
     return found
 
 

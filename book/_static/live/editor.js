@@ -82,7 +82,7 @@ book.editor = (() => {
     shown.append(...pre.childNodes);
     const field = document.createElement("textarea");
     field.value = shown.textContent.trim();
-    if (shown.querySelector(".short-caption")) shown.replaceChildren(...coloured(field.value), "\n"); // Show it whole.
+    if (shown.querySelector(".short-caption, .listing-mark")) shown.replaceChildren(...coloured(field.value), "\n"); // Show it whole.
     book.splitLines(shown);
     field.spellcheck = false;
     field.autocomplete = "off"; // A browser that restores a form could put shared code in the wrong editor.

@@ -219,7 +219,10 @@ class Server(Node):
 
     def may_commit(self, place):
         holders = [name for name, index in self.match.items() if index >= place.index]
-        return self.is_majority(holders) and place.term == self.term
+        return (
+            self.is_majority(holders)  # a majority has saved the entry
+            and place.term == self.term  # and it is from the leader's own term
+        )
 
     def commit(self, index):
         """Apply the entries up to `index`, and prepare the replies to their clients."""

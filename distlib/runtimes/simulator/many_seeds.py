@@ -8,11 +8,13 @@ from __future__ import annotations
 
 from collections import deque
 from collections.abc import Callable, Iterable, Iterator
-from concurrent.futures import Executor
+from concurrent.futures import Executor, ThreadPoolExecutor
 from numbers import Integral
 from typing import TypeVar
 
 from tqdm import tqdm
+
+from distlib._listing import require_no_edits
 
 __all__ = ["ReplicationFailed", "replicate"]
 
@@ -78,6 +80,8 @@ def replicate(
     [0, 1, 4, 9]
     """
     chosen = _require_seeds(seeds)
+    if not isinstance(executor, ThreadPoolExecutor | None):
+        require_no_edits()
     description = progress if isinstance(progress, str) else None
     # tqdm takes None to mean: disabled unless standard error is a terminal.
     disable = None if progress else True

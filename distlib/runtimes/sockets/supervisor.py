@@ -39,6 +39,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any, Literal
 
 from distlib._console import tolerate_any_encoding
+from distlib._listing import require_no_edits
 from distlib.node import Node, Outcome, require_nodes
 from distlib.runtimes.run import Run
 from distlib.runtimes.sockets import _spawning, _system
@@ -96,6 +97,7 @@ def deploy(
 
     require_by_name("nodes", nodes, "{'a': Server(), 'b': Server()}")
     require_nodes(nodes)
+    require_no_edits()
     require_several("faults", faults, "[Crash('a', at_seconds=1)]")
     require_finite("until_seconds", until_seconds, at_least=0)
     for fault in faults:

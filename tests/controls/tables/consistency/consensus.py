@@ -4,18 +4,38 @@ from distlib.consistency.consensus import Machine, Server
 from tests.controls.mistakes import Patch
 
 CONTROLS = {
+    # The first four claims must notice the removal of each starred rule, whose number is in the comment.
+    "retry": [
+        Patch(Server.on_message, "term < self.term", "False", breaks="one number each"),  # 2
+        Patch(Machine.apply, "last and last.serial >= request.serial", "False", breaks="one number each"),  # 3
+        Patch(Server.on_request_vote, " or last < self.last()", "", breaks="one number each"),  # 6
+        Patch(Server.on_vote, "not self.is_majority(node.votes)", "False", breaks="one number each"),  # 7
+        Patch(Server.on_request, "self.role != LEADER", "False", breaks="one leader per term"),  # 8
+        Patch(Server.may_commit, "and place.term == self.term", "", breaks="one number each"),  # 11
+        Patch(Server.on_append_entries, "self.has(previous)", "True", breaks="one number each"),  # 13
+        Patch(Server.on_append_entries, "min(commit_index, agreed)", "agreed", breaks="one number each"),  # 15
+    ],
+    "first-election": [
+        Patch(Server.start_election, "voted_for=self.name, ", "", breaks="one leader per term"),  # 5
+        Patch(
+            Server.on_request_vote, "self.voted_for not in (None, candidate) or ", "", breaks="one leader per term"
+        ),  # 6
+        Patch(
+            Server.as_follower, "self.voted_for if term == self.term else None", "None", breaks="one leader per term"
+        ),  # 12
+    ],
     "raft": [
         Patch(
             Server.save_first,
             "(Save(node.disk()), *effects)",
             "(*effects, Save(node.disk()))",
             breaks="nothing is lost",
-        ),
+        ),  # 1
         # A leader is in its own `match` only once it has appended an entry, so this mistake has to count it.
         Patch(
             Server.may_commit,
-            "(holders) and place.term == self.term",
-            "({*holders, self.name})",
+            "return (",
+            "return self.is_majority({*holders, self.name}) or (",
             breaks="one number each",
         ),
         Patch(
@@ -31,7 +51,7 @@ CONTROLS = {
             "self.between(previous.index + 1, agreed) != entries",
             "True",
             breaks="nothing is lost",
-        ),
+        ),  # 14
     ],
     "five-servers": [
         # Elections
@@ -45,9 +65,9 @@ CONTROLS = {
         Patch(Server.start_election, "voted_for=self.name, ", "", breaks="votes are real"),
         Patch(Server.on_vote, "not self.is_majority(node.votes)", "False", breaks="votes are real"),
         # Commitment. The first is figure 8 of the paper.
-        Patch(Server.may_commit, " and place.term == self.term", "", breaks="commits are safe"),
+        Patch(Server.may_commit, "and place.term == self.term", "", breaks="commits are safe"),
         Patch(Server.may_commit, " if index >= place.index", "", breaks="commits are safe"),
-        Patch(Server.may_commit, "self.is_majority(holders) and ", "", breaks="commits are safe"),
+        Patch(Server.may_commit, "self.is_majority(holders)", "True", breaks="commits are safe"),
         Patch(Server.on_request, "self.role != LEADER", "False", breaks="logs match"),
         Patch(Machine.apply, "last.serial >= request.serial", "last.serial > request.serial", breaks="applied once"),
         # Followers

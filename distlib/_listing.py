@@ -1,0 +1,218 @@
+"""Listings that are ordinary cells. Running an edited one changes the library's code, until the edit is undone.
+
+A listing's stamp has a checksum of its header and fields, followed by one for each method. Only code that differs from
+the stamp counts as edited, so a cell never mends a bug in the library, or puts old code over a newer release. Workbooks
+keep their stamps for ever, so the checksums must never change.
+"""
+
+import ast
+import builtins
+import inspect
+import linecache
+import sys
+from base64 import b32encode
+from contextlib import ExitStack
+from symtable import symtable
+from textwrap import fill, wrap
+from typing import Any
+from zlib import crc32
+
+Edits = dict[tuple[Any, str], tuple[dict[str, Any], dict[str, Any]]]
+in_force: Edits = {}
+"""The reader's functions and the notebook's values that they use, by the original and the stamp of their listing."""
+_undo = ExitStack()
+
+
+class ListingError(Exception):
+    """An edit can't be applied."""
+
+    def __str__(self) -> str:
+        return f"This edit wasn't applied.\n{self.args[0]}"
+
+    def _render_traceback_(self) -> list[str]:  # Jupyter shows this in place of a traceback.
+        return [str(self)]
+
+
+class listing:
+    """Mark a class or function in a cell as a copy of the library's, so that editing it changes the library.
+
+    Once you have edited its methods and run the cell, everything in this kernel uses your version. No file changes.
+    A name means what it does in the library's module, or else what it did in the notebook when the cell ran.
+
+    Parameters
+    ----------
+    original, stamp
+        The library's definition, and a checksum of the code as the book printed it. ``make chapter`` writes both.
+
+    Examples
+    --------
+    >>> from distlib import listing
+    >>> listing.undo()
+    The book's code is in force.
+    """
+
+    def __init__(self, original: Any, stamp: str) -> None:
+        caller = sys._getframe(1)
+        self._original, self._notebook, self._file = original, caller.f_globals, caller.f_code.co_filename
+        self._module = vars(sys.modules[original.__module__])
+        self._library = self._module.keys() - {name for _, borrowed in in_force.values() for name in borrowed}
+        cell = ast.parse("".join(linecache.getlines(self._file)))
+        if nodes := [node for node in ast.walk(cell) if (mark := mark_of(node)) and mark.lineno == caller.f_lineno]:
+            self._run(cell, nodes[0], stamp)
+        else:
+            print("This listing's text can't be read here, so any edit of it is ignored.")
+        # Python is about to run the definition. We discard the result, but its header may need the library's names.
+        self._lent = self._library - self._notebook.keys()
+        self._notebook.update({name: self._module[name] for name in self._lent})
+
+    def __call__(self, written: Any) -> Any:
+        for name in self._lent:
+            del self._notebook[name]
+        return self._notebook.get(written.__name__, self._original)  # The chapter may have its own use for the name.
+
+    @staticmethod
+    def undo() -> None:
+        """Undo the edits of all listings. The cells keep your text, so running one makes its edit again."""
+        enforce({})
+        print("The book's code is in force.")
+
+    def _run(self, cell: ast.Module, node: Any, stamp: str) -> None:
+        """Replace this listing's earlier edit with its present one, or change nothing and raise a ListingError."""
+        theirs, key = definition_of(self._original), (self._original, stamp)
+        printed, written, current = wrap(stamp, 4), checksums(node), checksums(theirs)
+        if [written.pop("")] != printed[:1] or node.name != theirs.name:
+            raise ListingError("Only methods can be edited here. To change a header or a field, write a subclass.")
+        gone = ", ".join(name for name in current if current[name] in printed[1:] and name not in written)
+        if gone or len(written) < len(printed[1:]):
+            raise ListingError(f"Put `{gone or 'def …'}` back. To do nothing, a handler can `return self, ()`.")
+        for name in {name for each in cell.body if not mark_of(each) for name in _assigned(each)} & self._library:
+            raise ListingError(f"The library would use its own `{name}`. Give yours another name.")
+        differing = [name for name in written if written[name] != current.get(name)]
+        changed = [name for name in differing if written[name] not in printed]
+        edit = {key: self._compile(node, theirs, changed)} if changed else {}
+        before = enforce({other: each for other, each in in_force.items() if other != key} | edit)
+        if outdated := ", ".join(name for name in differing if name not in changed):
+            print(f"The library's version of {outdated} differs from this listing, and is the one that runs.")
+        if before or edit:
+            print(notice() or "The book's code is in force.")
+        if edit:
+            print("To undo it, restore the code and run this cell again, or call listing.undo().")
+
+    def _compile(self, node: Any, theirs: Any, changed: list[str]) -> tuple[dict[str, Any], dict[str, Any]]:
+        """Define the changed functions in the library's module, and find the notebook's values that they use."""
+        known, borrowed = functions_in(theirs), {}
+        called = {each.attr for each in ast.walk(node) if isinstance(each, ast.Attribute)}
+        for name in changed:
+            if name not in {*known, *called, *dir(self._original)}:
+                raise ListingError(f"Nothing calls `{name}`. Check its spelling, or call it from this listing.")
+            for used in sorted(_globals(functions_in(node)[name]) - self._library - vars(builtins).keys()):
+                # If an assignment has been deleted, the notebook's variable mustn't stand in for the local one.
+                if used not in self._notebook or (name in known and used in _assigned(known[name])):
+                    raise ListingError(f"`{name}` uses `{used}`, which has no value. Define it before you use it.")
+                borrowed[used] = self._notebook[used]
+        node.decorator_list, made = [], dict[str, Any]()
+        with ExitStack() as undo:
+            for used, value in borrowed.items():  # A decorator or a default may need it now.
+                _set(sys.modules[self._original.__module__], used, value, undo)
+            exec(compile(ast.Module([node], []), self._file, "exec"), self._module, made)
+        members = vars(made[node.name]) if isinstance(node, ast.ClassDef) else made
+        for function in (inspect.unwrap(getattr(members[name], "fget", members[name])) for name in changed):
+            for variable in getattr(function, "__closure__", None) or ():
+                variable.cell_contents = self._original  # This is the class from which `super()` starts.
+        return {name: members[name] for name in changed}, borrowed
+
+
+def notice() -> str:
+    """Return a sentence that names the edited functions, or an empty string if there are none."""
+    pairs = {(original.__name__, name): None for (original, _), (mine, _) in in_force.items() for name in mine}
+    names = ", ".join(name if name == owner else f"{owner}.{name}" for owner, name in pairs)
+    return names and fill(f"Your edit of {names} is in force.", 88)
+
+
+def require_no_edits() -> None:
+    """Refuse to start work in other processes while an edit is in force, because they would import the book's code."""
+    if in_force:
+        raise ListingError("New processes would run the book's code. Write a subclass, and call listing.undo().")
+
+
+def enforce(edits: Edits) -> Edits:
+    """Restore the library, make these edits, and return the earlier ones."""
+    global in_force
+    _undo.close()
+    before, in_force = in_force, edits
+    for (original, _), (functions, borrowed) in edits.items():
+        for name, value in borrowed.items():
+            _set(sys.modules[original.__module__], name, value)
+        for name, mine in functions.items():
+            theirs: Any = vars(original).get(name) if isinstance(original, type) else inspect.unwrap(original)
+            are_plain = all(inspect.isfunction(each) and not hasattr(each, "__wrapped__") for each in (mine, theirs))
+            if are_plain and mine.__code__.co_freevars == theirs.__code__.co_freevars:
+                for part in ("__code__", "__defaults__", "__kwdefaults__"):  # The function's aliases change too.
+                    _set(theirs, part, getattr(mine, part))
+            else:  # The method is new or decorated, or it has gained or lost a call of `super`.
+                _set(original, name, mine)
+    topics = [".".join(original.__module__.split(".")[:2]) for original, _ in before | edits]
+    for name, module in [*sys.modules.items()] if topics else ():
+        for value in vars(module).values() if name.startswith(("__main__", "distlib.runtimes", *topics)) else ():
+            if hasattr(type(value), "cache_clear"):  # It may hold what the earlier code did.
+                value.cache_clear()
+    return before
+
+
+def _set(owner: Any, name: str, value: Any, undo: ExitStack = _undo) -> None:
+    if name in vars(owner) or inspect.isfunction(owner):
+        undo.callback(setattr, owner, name, vars(owner).get(name, getattr(owner, name)))
+    else:
+        undo.callback(delattr, owner, name)
+    setattr(owner, name, value)
+
+
+def mark_of(node: ast.AST) -> ast.Call | None:
+    """Return a definition's decorator ``@listing(...)``, if it has one."""
+    calls = (each for each in getattr(node, "decorator_list", ()) if isinstance(each, ast.Call))
+    return next((call for call in calls if ast.unparse(call.func) == "listing"), None)
+
+
+def definition_of(original: Any) -> Any:
+    """Return the syntax tree of one of the library's classes or functions."""
+    tree = ast.parse(inspect.getsource(sys.modules[original.__module__]))
+    return next(node for node in tree.body if getattr(node, "name", None) == original.__name__)
+
+
+def functions_in(node: Any) -> dict[str, ast.FunctionDef]:
+    """Return the methods of a class, or a function itself, by name."""
+    members = node.body if isinstance(node, ast.ClassDef) else [node]
+    return {each.name: each for each in members if isinstance(each, ast.FunctionDef)}
+
+
+def checksums(node: Any) -> dict[str, str]:
+    """Return four characters for each function of a definition, after those for the rest of it, whose key is ""."""
+    parts = {"": [node.name, *(each for each in node.decorator_list if each is not mark_of(node))]}
+    if isinstance(node, ast.ClassDef):
+        parts[""] += node.bases + node.keywords + [each for each in node.body if not isinstance(each, ast.FunctionDef)]
+    for name, function in functions_in(node).items():
+        parts[name] = [name, *(() if function is node else function.decorator_list), function.args, *function.body]
+    sums = {name: crc32(ascii(_shape(part)).encode()).to_bytes(4) for name, part in parts.items()}
+    return {name: b32encode(each).decode()[:4].lower() for name, each in sums.items()}
+
+
+def _shape(node: Any) -> object:
+    """Describe code without its layout, comments or docstrings, in the same way in every version of Python."""
+    if isinstance(node, list):
+        return [_shape(each) for each in node if not (isinstance(each, ast.Expr) and type(each.value) is ast.Constant)]
+    if isinstance(node, ast.AST):
+        return type(node).__name__, [(name, _shape(at)) for name, at in ast.iter_fields(node) if at not in (None, [])]
+    return node
+
+
+def _assigned(node: ast.AST) -> set[str]:
+    names = (each for each in ast.walk(node) if isinstance(each, ast.Name))
+    return {each.id for each in names if isinstance(each.ctx, ast.Store)} | {getattr(node, "name", "")}
+
+
+def _globals(function: ast.FunctionDef) -> set[str]:
+    scopes = [symtable(ast.unparse(function), "listing", "exec")]
+    for scope in scopes:
+        scopes += scope.get_children()
+    symbols = [each for scope in scopes for each in scope.get_symbols() if each.is_global() and each.is_referenced()]
+    return {each.get_name() for each in symbols if not each.get_name().startswith("__")}

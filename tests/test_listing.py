@@ -1,0 +1,198 @@
+"""An edited listing changes the library until it is undone, and an edit that can't be applied is refused."""
+
+import ast
+import json
+import linecache
+from functools import cache
+from textwrap import indent
+
+import pytest
+
+from book.kernel.needs import code_of, needs
+from distlib import _listing, deploy, listing
+from distlib._listing import ListingError, checksums
+from distlib.browser import cells as sandbox
+from distlib.consistency import consensus
+from distlib.consistency import voting as vote
+from distlib.consistency.voting import protocol
+from tests.controls.mistakes import Patch
+from tests.experiments.editing import cells_of, run_edited
+from tools._chapter.listings import UnlistableError, refresh
+from tools.translation.segments import in_code
+
+IMPORTS = "from distlib import listing\nfrom distlib.consistency import consensus, voting as vote\n"
+VERSION_TEST = "        if version <= self.newest:\n            return self, (answer,)\n"
+OLD, NEW = vote.Version(1, 1), vote.Version(2, 0)
+
+
+def listed(*things):
+    cells = [
+        {"cell_type": "code", "source": IMPORTS, "metadata": {}},
+        {"cell_type": "code", "id": "new", "source": f"source({', '.join(things)})", "metadata": {"tags": ["listing"]}},
+    ]
+    refresh(cells)
+    return cells[1]["source"]
+
+
+REPLICA = listed("vote.Replica.on_ask", "vote.Replica.on_store")
+CARELESS = REPLICA.replace(VERSION_TEST, "")
+
+
+@pytest.fixture
+def names():
+    yield {"__name__": "notebook", "listing": listing, "vote": vote, "consensus": consensus}
+    _listing.enforce({})
+
+
+@pytest.fixture
+def run(names, capsys):
+    """Provide a function that runs a cell, and returns what it prints."""
+
+    def run_cell(source):
+        linecache.cache["<cell>"] = len(source), None, source.splitlines(keepends=True), "<cell>"
+        exec(compile(source, "<cell>", "exec"), names)
+        return capsys.readouterr().out
+
+    return run_cell
+
+
+def kept():
+    """Return the version that a replica holds after a late message."""
+    return vote.Replica(NEW).on_store("ann", 1, OLD)[0].newest
+
+
+@pytest.mark.parametrize("undo", [REPLICA, "listing.undo()"], ids=["restored", "undone"])
+def test_an_edit_is_in_force_until_it_is_undone(run, undo):
+    assert "Your edit of Replica.on_store is in force." in run(CARELESS)
+    assert kept() == OLD
+    assert run(undo) == "The book's code is in force.\n"
+    assert kept() == NEW
+
+
+def test_an_unedited_listing_is_silent_and_leaves_the_names_of_the_notebook_alone(run, names):
+    run("Replica = Send = 'mine'")
+    before = dict(names)
+    assert run(REPLICA.replace("turn):", "turn):  # 注释")) == ""
+    assert names == before
+
+
+def test_an_unedited_listing_does_not_mend_the_library(run):
+    with Patch(vote.Replica.on_store, "version <= self.newest", "False").in_package():
+        run(REPLICA)
+        assert kept() == OLD
+
+
+def test_an_old_workbook_changes_only_the_methods_that_the_reader_has_edited(run):
+    code = CARELESS.partition("\n")[2]
+    old = f'@listing(vote.Replica, "{"".join(checksums(ast.parse(code).body[0]).values())}")\n{code}'
+    assert "The library's version of on_store differs" in run(old)
+    assert "Your edit of Replica.on_ask is" in run(old.replace("self.newest)),)", "NOTHING)),)"))
+    assert kept() == NEW
+
+
+def test_the_checksums_of_released_listings_never_change():
+    code = 'class Bank(Node):\n    """A bank."""\n    cash: int = 0\n    def pay(self, *, to=None): return f"{to!r:>4}"'
+    assert checksums(ast.parse(code).body[0]) == {"": "5awl", "pay": "kzdk"}
+
+
+def test_an_edit_can_print_and_use_new_helpers_and_the_names_of_the_module_and_of_the_notebook(run):
+    helpers = (
+        "\n\n@property\ndef is_empty(self):\n    return self.newest == NOTHING"
+        "\n\ndef on_message(self, source, message):\n    print(label, self.is_empty)"
+        "\n    return super().on_message(source, message)"
+    )
+    before = dict(vars(vote.Replica)), dict(vars(protocol))
+    for label in ("first", "second"):
+        run(f"label = {label!r}\n{REPLICA}{indent(helpers, '    ')}")
+        assert run("vote.Replica().on_message('ann', vote.Ask(1))") == f"{label} True\n"
+    listing.undo()
+    assert (vars(vote.Replica), vars(protocol)) == before
+
+
+def test_an_edit_and_its_undoing_empty_the_caches_of_the_notebook(run, monkeypatch):
+    remembered = cache(kept)
+    monkeypatch.setattr("__main__.remembered", remembered, raising=False)
+    for source, version in [(REPLICA, NEW), (CARELESS, OLD), (REPLICA, NEW)]:
+        run(source)
+        assert remembered() == version
+
+
+def test_an_edit_reaches_an_alias_of_the_method(run):
+    run(listed("consensus.Server.on_timer").replace("self.replicate()", "'edited'"))
+    assert consensus.DisruptiveServer("s1", (), role="leader").on_timer("timeout")[1] == "edited"
+
+
+def test_a_function_and_a_whole_class_can_be_edited(run):
+    run(listed("consensus.written", "vote.Replica").replace('"–"', '"empty"').replace(VERSION_TEST, ""))
+    assert (consensus.written(consensus.Server.log), kept()) == ("empty", OLD)
+
+
+def test_a_listing_undoes_only_its_own_edit(run):
+    run(CARELESS)
+    assert "Your edit of Replica.on_store" in run(listed("vote.Replica.on_store"))
+    assert kept() == OLD
+
+
+@pytest.mark.parametrize(
+    ("source", "remedy"),
+    [
+        (REPLICA.replace("class Replica:", "class Replica(Mine):"), "write a subclass"),
+        (REPLICA.replace("class Replica:", "class Mine:"), "write a subclass"),
+        (REPLICA.replace("class Replica:", "class Replica:\n    limit = 3"), "write a subclass"),
+        (listed("vote.Replica").replace("frozen=True", "frozen=False"), "write a subclass"),
+        (listed("vote.Replica").replace("= NOTHING", "= Version(1, 1)"), "write a subclass"),
+        (REPLICA.replace("on_store", "on_stor"), "Put `on_store` back"),
+        (REPLICA.partition("    def on_store")[0], "Put `on_store` back"),
+        (f"{REPLICA}\n    def on_strat(self, saved): ...", "Nothing calls `on_strat`"),
+        (f"{REPLICA}\nNOTHING = vote.Version(1, 1)", "its own `NOTHING`"),
+        (REPLICA.replace("Save(", "Safe("), "uses `Safe`, which has no value"),
+        ("answer = 42\n" + REPLICA.replace("answer = Send", "Send"), "uses `answer`, which has no value"),
+    ],
+    ids=lambda text: "" if "\n" in text else text,
+)
+def test_an_edit_that_cannot_be_applied_is_refused_and_changes_nothing(run, source, remedy):
+    run(CARELESS)
+    with pytest.raises(ListingError, match=remedy) as refusal:
+        run(source)
+    assert refusal.value._render_traceback_() == [str(refusal.value)]
+    assert kept() == OLD
+
+
+def test_deploy_refuses_to_run_without_an_edit(run):
+    run(CARELESS)
+    with pytest.raises(ListingError, match="New processes"):
+        deploy(vote.register())
+
+
+def test_every_cell_below_needs_an_edited_listing_and_none_needs_an_unedited_one():
+    assert "@listing" in code_of(needs([IMPORTS, "nodes = vote.register()", CARELESS], "print(nodes)"))
+    assert code_of(needs([IMPORTS, "Replica = 1", REPLICA], "print(Replica)")) == "Replica = 1"
+
+
+def test_an_edit_does_not_leak_into_another_cell_of_the_sandbox(names):
+    context = json.dumps([IMPORTS, ""])
+    assert "Your edit" in sandbox.answer(CARELESS, "", context)
+    sandbox.answer("pass", "", context)
+    assert kept() == NEW
+
+
+def test_only_the_comments_and_docstrings_of_a_listing_are_translated():
+    code = '@listing(Bank, "abcd")\nclass Bank:\n  def label(self):\n    """Say it."""\n    return "in doubt"  # so'
+    translated = in_code(code, {"in doubt": "存疑", "Say it.": "说。", "so": "故"}.get, shown="in doubt")
+    assert translated == code.replace("Say it.", "说。").replace("# so", "# 故")
+
+
+def test_an_inherited_method_is_not_listed_under_its_heir():
+    with pytest.raises(UnlistableError, match="list it from the base class"):
+        listed("consensus.MajorityServer.on_vote")
+
+
+def test_deleting_one_line_of_raft_shows_two_customers_with_the_same_number():
+    sources, _ = cells_of("consistency/consensus")
+    (edited,) = (number for number, source in enumerate(sources) if "\n            and place.term ==" in source)
+    sources[edited] = "\n".join(line for line in sources[edited].split("\n") if "and place.term ==" not in line)
+    check = next(number for number in range(edited, len(sources)) if "claim(" in sources[number])
+    outcome = run_edited([*sources[: check + 1]], edited)
+    assert outcome.marks == "✗"
+    assert "tells customer a: number 1" in outcome.text
+    assert "tells customer b: number 1" in outcome.text
