@@ -117,7 +117,9 @@ def _pieces(kind: str, text: str) -> list[str]:
         return re.findall(r"[^\n]+", re.sub(r"<script>.*?</script>|<[^>]*>", "\n", text, flags=re.DOTALL))
     text = re.sub(r"\b(ds-|[a-z])[0-9a-f]{10}\b", r"\1", text)
     text = re.sub(r'(?<= d=")[^"]*', _points, text)
-    return re.findall(r"<[^>]*>|[^<\n]+", text)
+    listings = "".join(re.findall(r'<div class="highlight ds-source".*?</div>', text, flags=re.DOTALL))
+    code = unescape(re.sub(r"<[^>]*>", "", listings))  # It comes first, so that a changed line is reported as code.
+    return [*code.splitlines(), *re.findall(r"<[^>]*>|[^<\n]+", text)]
 
 
 @cache

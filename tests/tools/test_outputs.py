@@ -19,6 +19,7 @@ from distlib.figures._folding import folded
 from distlib.figures.figure import taken
 from distlib.figures.interactive import dial
 from distlib.figures.plot import STYLE
+from distlib.figures.source import Source
 from tests.repository import ROOT
 from tools.outputs import difference
 
@@ -200,3 +201,11 @@ def test_a_fold_of_several_outputs_is_compared_with_them_as_nbval_gathers_them(l
     shown = [{"text/plain": value}, {"text/html": html, "text/plain": "a figure"}]
     outputs = [{"output_type": "display_data", "data": data} for data in shown]
     assert (not difference(saved, [{"output_type": "stream", "name": "stdout", "text": lines}, *outputs])) == is_same
+
+
+@pytest.mark.parametrize("is_a_solution", [False, True])
+def test_a_changed_listing_is_reported_as_a_line_of_code(is_a_solution: bool) -> None:
+    old, new = (Source(f"if {test}:\n    pass\n")._repr_mimebundle_() for test in ("a < self.b", "self.b"))
+    outputs = folded([old], "Show") if is_a_solution else old, new
+    report = difference(*([{"output_type": "display_data", "data": data}] for data in outputs))
+    assert report.endswith("was: if a < self.b:\n  is:  if self.b:")
