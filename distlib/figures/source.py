@@ -99,8 +99,13 @@ def source(*objects: Any, methods: bool = True, left_out: Omissions | None = Non
         raise ValueError("`objects` must name at least one class or function to show, got none")
     if left_out is not None:
         return _marked([_part(thing) for thing in objects], left_out)
-    texts = (textwrap.dedent(inspect.getsource(thing)) for thing in objects)
+    texts = (textwrap.dedent(_text(thing)) for thing in objects)
     return Source("\n".join(text if methods else _without_methods(text) for text in texts))
+
+
+def _text(thing: Any) -> str:
+    is_from_a_cell = isinstance(thing, type) and not hasattr(inspect.getmodule(thing), "__file__")
+    return "\n".join([*_part(thing).lines, ""]) if is_from_a_cell else inspect.getsource(thing)
 
 
 def _part(thing: Any) -> Part:
@@ -113,7 +118,7 @@ def _part(thing: Any) -> Part:
                 first = min([node.lineno, *(decorator.lineno for decorator in node.decorator_list)])
                 if first <= code.co_firstlineno <= (node.end_lineno or 0):
                     return Part(code.co_filename, first, text.splitlines()[first - 1 : node.end_lineno])
-    raise TypeError(f"{thing!r} has no source in Python")
+    raise TypeError(f"{thing!r} has no source in Python, or is a class from a cell that has no methods to find it by")
 
 
 def _marked(parts: list[Part], left_out: Omissions) -> MarkedSource:
