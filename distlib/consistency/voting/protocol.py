@@ -127,6 +127,7 @@ class Client(Node):
         return replace(self, storing=False, turn=self.turn + 1, heard=frozenset()).send()
 
     def store(self):
+        """Send `newest` to the replicas. `finish` runs once W have acknowledged it."""
         return replace(self, storing=True, turn=self.turn + 1, heard=frozenset()).send()
 
     def send(self):

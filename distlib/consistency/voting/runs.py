@@ -26,7 +26,13 @@ is_linearizable = linearizable(one_copy(0))
 
 
 def register(replicas=2, read=1, write=2, *, client=Client, replica=Replica, **to_do):
-    """Return the clients and the replicas `r1`, `r2` and so on. By default, Alice writes 1 and Bob reads twice."""
+    """Return the nodes of a register by name: its clients, and `replicas` replicas called `r1`, `r2` and so on.
+
+    `read` and `write` are the quorum sizes R and W. They don't grow with `replicas`, so pass all three, as in
+    ``register(7, 4, 4)``. `client` and `replica` are the nodes' classes. Any other keyword names a client and lists its
+    operations, each a number to write or ``"read"``, as in ``ann=(1,), bob=("read", "read")``. Without such keywords,
+    you get those two clients, except that the writer's node is called `alice`.
+    """
     names = tuple(f"r{number}" for number in range(1, replicas + 1))
     to_do = to_do or {"alice": (1,), "bob": ("read", "read")}
     clients = {name: client(names, read, write, what) for name, what in to_do.items()}
