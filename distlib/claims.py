@@ -8,7 +8,7 @@ Theory of operation
 A result can be *predicted* by a mathematical model, *simulated* in seeded runs, *checked* by the model checker on a
 small instance, *explained* by an inductive invariant, or *measured* on a real machine. The first result named is the
 reference for the others. A claim has three outcomes: the results agree (✓), they disagree (✗), or there are too few
-samples to tell (?). Unless the values are equal, a tick ends with the rule by which they agree.
+samples or visited states to tell (?). Unless the values are equal, a tick ends with the rule by which they agree.
 
 - Samples are reduced to a mean with a confidence interval, or to a proportion if they are booleans. They must be
   independent, so if the events of a run influence one another, pass one value per run. A curve is averaged too, so a
@@ -58,12 +58,13 @@ from distlib.analysis._stress.result import Findings
 from distlib.mathematics.estimates import Estimate, write_number
 from distlib.runtimes.explorer._limits import Limit
 from distlib.runtimes.explorer.verdict import Exploration, Verdict, _briefly
+from distlib.runtimes.validation import _without_traceback
 
 MIME_TYPE = "application/vnd.distlib.evidence+json"
 WAYS = ("predicted", "simulated", "checked", "explained", "measured")
 LARGEST_DEVIATION = 3.0  # standard errors
 PAGE_COLUMNS = 88  # the width of an output on the book's pages
-HELD_IN_PRINT = "This held with the book's original parameters and machine, but it doesn't hold here."
+HELD_IN_PRINT = "If this check is the book's, it passed with the original code, parameters and machine."
 
 _RESOLUTION = 1e-3  # the relative error that a model's grid may cause
 _ROUNDING = 1e-6  # the relative difference up to which exact values are equal
@@ -128,7 +129,7 @@ def claim(what: str, *, unit: str = "", within: float = _USUAL_TOLERANCE, **ways
     AssertionError
         If two results disagree, a property wasn't proved, or there are too few samples to tell, in which case the
         message estimates how many more are needed. After ``%load_ext distlib.claims`` the message is printed instead,
-        so that you can keep experimenting.
+        so that you can keep experimenting. A notebook shows the message without a traceback in either case.
 
     Examples
     --------
@@ -143,10 +144,18 @@ def claim(what: str, *, unit: str = "", within: float = _USUAL_TOLERANCE, **ways
         ways["simulated"] = ways.pop("checked")
     try:
         values = {way: _value(way, value) for way, value in ways.items()}
-    except (AssertionError, _SamplesError) as failure:
+    except _SamplesError as failure:
         if stops_at_failures:
-            raise
-        print(_wrapped(f"? {what}: {failure}") if isinstance(failure, ValueError) else f"✗ {failure}\n{HELD_IN_PRINT}")
+            raise _without_traceback(failure)  # noqa: B904
+        print(_wrapped(f"? {what}: {failure}"))
+        return
+    except AssertionError as failure:
+        failed = (each for each in ways.values() if _is_search(each) and not (each or _covers_its_bound(each)))
+        gave_up = _is_inconclusive(next(failed, None))
+        heading = _wrapped(f"? {what}: the search is inconclusive.") + "\n" if gave_up else "✗ "
+        if stops_at_failures:
+            raise _without_traceback(failure, heading)  # noqa: B904
+        print(f"{heading}{failure}" if gave_up else f"{heading}{failure}\n\n{HELD_IN_PRINT}")
         return
     words = {way: _words(way, value, unit, _precision(value, values.values(), unit)) for way, value in values.items()}
     line = f"{what}: {_side_by_side(values, words)}"
@@ -158,7 +167,7 @@ def claim(what: str, *, unit: str = "", within: float = _USUAL_TOLERANCE, **ways
             record["assumptions"] = assumptions
         _show(line, reason, [*_remarks(values, "_notes", "_caveats"), *_limitations(ways, values, unit)], record)
     elif stops_at_failures:
-        raise AssertionError(f"{line}. {reason}")
+        raise _without_traceback(AssertionError(f"{line}. {reason}"), f"{mark} ")
     elif mark == "?":
         print(_wrapped(f"? {line}. {reason}"))
     else:
@@ -192,6 +201,15 @@ def _outcome(results: dict[str, Any], values: dict[str, Any], within: float, uni
 
 def _is_search(result: Any) -> bool:
     return hasattr(result, "require_holds") or isinstance(result, Findings)
+
+
+def _is_inconclusive(search: Any) -> bool:
+    """Return whether a search that doesn't support a claim gave up, instead of finding a fault."""
+    if isinstance(search, Findings):
+        return bool(search._failure) and not search.violations
+    if isinstance(search, Exploration):
+        return search.verdict is Verdict.BOUNDS_REACHED and not (search.stopped_by is Limit.WITHIN and search.in_vain)
+    return getattr(search, "sentence", None) == ""  # An explanation names the condition that fails, if any does.
 
 
 def _agreement_with_search(way: str, result: Any) -> _Outcome:

@@ -44,8 +44,10 @@ from dataclasses import dataclass, field
 from types import EllipsisType, ModuleType
 from typing import Any
 
+from distlib.runtimes._guards import misspelt_methods
 from distlib.runtimes._mistakes import _explained
 from distlib.runtimes.explorer.exploration import Exploration, Limit, Verdict
+from distlib.runtimes.validation import _without_traceback
 
 __all__ = ["Check", "Exercise", "choice", "exercises_of", "number", "unproved"]
 
@@ -111,6 +113,8 @@ class Exercise:
         """
         if isinstance(answer, EllipsisType):
             return "You haven't given an answer yet."
+        if solution := self._inherited_solution(answer):
+            return f"Your class only inherits `{solution.__name__}`'s solution. Define the method that is asked for."
         try:
             hint = self.check_answer(answer)
         except Exception as error:  # the notebook must keep running, whatever the answer does
@@ -118,6 +122,15 @@ class Exercise:
         if hint is not None and not hint.strip():
             raise ValueError(f"the check of {self.identifier!r} must return None or a non-blank hint, got {hint!r}")
         return hint
+
+    def _inherited_solution(self, answer: Any) -> type | None:
+        """Return the right answer from which a class derives without overriding anything that affects the check."""
+        overridden: set[str] = set()
+        for base in answer.__mro__ if isinstance(answer, type) else ():
+            if any(base is each for each in self.right):
+                return None if base is answer or any(hasattr(base, name) for name in overridden) else base
+            overridden |= {name for name in vars(base) if not name.startswith(("__", "_abc_")) and name != "label"}
+        return None
 
     def check(self, answer: Any) -> None:
         """Print whether `answer` is right, or a hint. A wrong answer never raises, so the notebook keeps running."""
@@ -127,11 +140,13 @@ class Exercise:
             print(f"Not yet. {hint}")
         else:
             print(f"Right: {self.explanation or self.question_summary}")
+        for warning in misspelt_methods([answer], (answer, self.check_answer)) if isinstance(answer, type) else ():
+            print(warning)
 
     def require(self, answer: Any) -> None:
         """Raise an AssertionError unless `answer` is right. The chapters' solutions use this."""
         if (hint := self.hint(answer)) is not None:
-            raise AssertionError(f"{self.identifier}: {answer!r} is not right. {hint}")
+            raise _without_traceback(AssertionError(f"{self.identifier}: {answer!r} is not right. {hint}"))
 
 
 def number(

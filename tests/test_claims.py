@@ -29,8 +29,27 @@ def test_a_failed_claim_is_printed_and_the_notebook_continues(tmp_path: Path) ->
     told = subprocess.run(command, env=environment, capture_output=True, encoding="utf-8", check=False).stdout
     claimed, _, asserted = told.partition("and on\n")
     assert "✗ seats: predicted 4, checked 5. The checked and predicted values differ." in claimed
-    assert "but it doesn't hold here." in claimed
-    assert "AssertionError: This held with the book's original parameters" in asserted
+    assert "If this check is the book's, it passed" in claimed
+    assert "AssertionError: If this check is the book's, it passed" in asserted
+
+
+def test_ipython_shows_a_failure_or_an_interruption_without_a_traceback_even_without_the_extension(tmp_path) -> None:
+    cells = [
+        "from distlib import claim, explore; from distlib.transactions import two_phase_commit as tpc",
+        "claim('seats', predicted=4, checked=5)",
+        "claim('no save', checked=explore(tpc.banks(1), always={'no save': lambda world: not world.saved['p1']}))",
+        "claim('atomic', checked=explore(tpc.banks(2), always=tpc.all_or_nothing, max_states=3))",
+        "def stop(world): raise KeyboardInterrupt",
+        "explore(tpc.banks(1), always=stop)",
+    ]
+    program = f"for cell in {cells}: get_ipython().run_cell(cell)"
+    command = [sys.executable, "-m", "IPython", "--colors=nocolor", "-c", program]
+    told = subprocess.check_output(command, env=os.environ | {"IPYTHONDIR": str(tmp_path)}, encoding="utf-8")
+    assert "AssertionError: ✗ seats: predicted 4, checked 5." in told
+    assert re.search(r'AssertionError: ✗ "no save" fails after.*p1: receive', told, re.DOTALL)
+    assert "AssertionError: ? atomic: the search is inconclusive.\nNothing fails in the first 3 states" in told
+    assert "KeyboardInterrupt\nThe search was interrupted after 1 " in told
+    assert "Traceback" not in told
 
 
 def test_a_readers_kernel_collects_garbage_rarely(tmp_path: Path) -> None:
@@ -100,6 +119,13 @@ def outcome(monkeypatch, capsys):
         return " ".join(capsys.readouterr().out.split())
 
     return shown
+
+
+def test_a_capped_search_is_inconclusive_unless_it_found_a_counterexample(outcome) -> None:
+    told = outcome(checked=explore(tpc.banks(2), always=WHOLE, max_states=3))
+    assert told.startswith("? it: the search is inconclusive. Nothing fails in the first 3 states")
+    assert "If this check is the book's" not in told
+    assert outcome(checked=explore(tpc.banks(2), always=before_any_save, max_states=50)).startswith("✗")
 
 
 @pytest.mark.parametrize(
@@ -172,7 +198,7 @@ def outcome(monkeypatch, capsys):
 def test_a_claim_agrees_disagrees_or_is_undecided(outcome, mark, ways):
     shown = outcome(**ways)
     assert shown[0] == mark
-    assert ("doesn't hold" in shown) == (mark == "✗")
+    assert ("If this check is the book's" in shown) == (mark == "✗")
 
 
 @pytest.mark.parametrize(

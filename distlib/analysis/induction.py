@@ -39,13 +39,14 @@ from distlib.figures.system_state import Step, moment
 from distlib.node import Node, World, require_nodes
 from distlib.runtimes._claims import compares_states, is_boolean, read_claims
 from distlib.runtimes._shared_state import SharedState
+from distlib.runtimes.explorer._interruption import reporting_on_interrupt
 from distlib.runtimes.explorer.breadth_first import Bounds, Search
 from distlib.runtimes.explorer.fault_model import Rules
 from distlib.runtimes.explorer.path_to_trace import choice_of
 from distlib.runtimes.explorer.state_space import FIELD, FIELD_BITS, Move, Space
 from distlib.runtimes.explorer.world_view import HistoryIsReadError
 from distlib.runtimes.trace import Kind, Trace
-from distlib.runtimes.validation import join, require_by_name, require_several
+from distlib.runtimes.validation import _without_traceback, join, require_by_name, require_several
 
 Sentence: TypeAlias = Callable[[World], bool]
 
@@ -99,7 +100,7 @@ class Explanation(Shown):
     def require_holds(self) -> Explanation:
         """Return this explanation if it confirms the invariants, and raise an AssertionError otherwise."""
         if not self.tried:
-            raise AssertionError(self.alt)
+            raise _without_traceback(AssertionError(self.alt))
         return self
 
 
@@ -226,7 +227,8 @@ def _search(kind: type[Search], space: Space, sentences: Mapping[str, Sentence])
         for name, holds in sentences.items():
             space.looks.asking = name
             holds(space.world(next(iter(space.initial()))))
-        search.run()
+        with reporting_on_interrupt(lambda: f"{len(search.states):,} states"):
+            search.run()
     except HistoryIsReadError:
         raise ValueError(
             "an invariant for `explain` must describe a single state, so it can't read `world.history`"

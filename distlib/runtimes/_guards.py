@@ -3,9 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
+from difflib import get_close_matches
+from types import FunctionType
 
 from distlib.client import Client
-from distlib.node import World
+from distlib.node import Message, World, handler_of
+from distlib.runtimes._snapshots import Reachable, names_in
 from distlib.runtimes.trace import Kind, Trace
 
 
@@ -43,3 +46,24 @@ def restarted_clients(counterexamples: Iterable[Trace]) -> Iterator[str]:
             f"In the counterexample, {name} restarts and reuses its sequence numbers, because a `Client` saves "
             "nothing. To crash only the servers, name them in `crashes`."
         )
+
+
+def misspelt_methods(classes: Iterable[type], users: tuple[object, ...]) -> Iterator[str]:
+    """Yield a warning for each new method that has nearly an inherited name, unless the code of `users` may call it."""
+    for owner in dict.fromkeys(base for kind in classes for base in kind.__mro__):
+        if owner.__module__.startswith("distlib."):
+            continue
+        inherited = {name for base in owner.__mro__[1:] for name in vars(base) if name[0] != "_"}
+        methods = [name for name in inherited - {*vars(owner)} if callable(getattr(owner, name, None))]
+        for name, member in vars(owner).items():
+            is_new = type(member) is FunctionType and name not in inherited and name[0] != "_"
+            if is_new and (meant := get_close_matches(name, methods, cutoff=0.8)) and not _is_used(name, users):
+                yield f"Warning: `{owner.__name__}.{name}` overrides nothing. Did you mean `{meant[0]}`?"
+
+
+def _is_used(method: str, users: tuple[object, ...]) -> bool:
+    objects = Reachable(budget=10_000)
+    objects.add("", users)
+    found = [*objects.seen.values(), *Message.__subclasses__()]
+    is_handler = any(handler_of(each) == method for each in found if issubclass(type(each), type))
+    return is_handler or any(method in names_in(each.__code__) for each in found if type(each) is FunctionType)

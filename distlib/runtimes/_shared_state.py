@@ -34,6 +34,7 @@ from typing import Any, NamedTuple
 from distlib.node import AnyNode, Map, Node, Step, World
 from distlib.runtimes._claims import compares_states
 from distlib.runtimes._copying import attributes
+from distlib.runtimes._guards import misspelt_methods
 from distlib.runtimes._set_order import is_of_numbers, reverse_numbers
 from distlib.runtimes._snapshots import CONSTANTS, LOCK, SCALARS, Reachable, Snapshot, is_frozen, is_native
 from distlib.runtimes.purity import Watch, _unrepeatable, _where
@@ -101,7 +102,8 @@ class SharedState:
         self._mutable_kinds: set[type] = set()
         self._sets: dict[frozenset[Any], frozenset[Any]] = {}
         self._has_rival_orders = False
-        self.objects.add("", tuple(nodes))
+        self._nodes = tuple(nodes)
+        self.objects.add("", self._nodes)
 
     def record(
         self, node: AnyNode, handler: str, stimulus: tuple[Any, ...], step: Step[Any], shape: Hashable = None
@@ -181,7 +183,8 @@ class SharedState:
         if warnings:
             return Remarks(warnings=tuple(warnings))
         assumption = "This assumes that `{}` never changes, because the search can't look inside it."
-        return Remarks(notes=tuple(map(assumption.format, experiment.opaque)))
+        misspelt = misspelt_methods(map(type, self._nodes), (*self._nodes, *claims.values()))  # only a guess, so a note
+        return Remarks(notes=(*map(assumption.format, experiment.opaque), *misspelt))
 
     def _queues_that_are_read(self, claims: Claims) -> Iterator[str]:
         """Name each field of a node that holds a queue, unless the handlers and claims only write to it."""

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import traceback
 from collections.abc import Iterable, Mapping
+from functools import partial
 from numbers import Integral
 from pathlib import Path
 from types import TracebackType
@@ -71,6 +72,16 @@ def from_the_reader_on(error: Exception) -> Exception:
     return error.with_traceback(frames or error.__traceback__)
 
 
+def _without_traceback(error: BaseException, mark: str = "") -> BaseException:
+    """Make IPython show only an error's message, after `mark`, and its notes. A script still shows its traceback."""
+    vars(error)["_render_traceback_"] = partial(_message_and_notes, error, mark)
+    return error
+
+
+def _message_and_notes(error: BaseException, mark: str) -> list[str]:
+    return [f"{type(error).__name__}: {mark}{error}".removesuffix(": "), *getattr(error, "__notes__", ())]
+
+
 def _explain_missing_part(error: Exception) -> None:
     """Reword the error of a claim that has asked a world for something that it doesn't have."""
     if isinstance(error, AttributeError) and isinstance(error.obj, World):
@@ -86,7 +97,7 @@ def _is_in_a_cell(frame: traceback.FrameSummary) -> bool:
     return bool(frame.line) and ".zip/" not in frame.filename and not Path(frame.filename).exists()
 
 
-def quoted(error: Exception) -> tuple[str, str, str]:
+def quoted(error: BaseException) -> tuple[str, str, str]:
     """Return an error's message, the last line of notebook code in its traceback, and its notes (such as a trace)."""
     frames = traceback.extract_tb(error.__traceback__)
     own = [frame for frame in frames if _is_in_a_cell(frame)]

@@ -199,7 +199,7 @@ def test_an_interrupt_during_shrinking_keeps_the_finding(monkeypatch):
     monkeypatch.setattr(counterexample, "_minimize", interrupt)
     with pytest.raises(KeyboardInterrupt) as caught:
         stress(NODES, always={"low": lambda world: world.nodes["b"].value < 2})
-    (note,) = caught.value.__notes__
+    note = caught.value.__notes__[0]
     assert '"low" fails after 4 steps' in note
     assert "receive put 2" in note
 

@@ -89,7 +89,7 @@ def test_a_reader_can_run_edit_save_and_reopen_a_chapter(browser: Browser, addre
     exercise = cell(page, "exercises.regions")
     expect(exercise).to_contain_text("Not yet.")
     cell(page, "p99 commit latency")
-    expect(page.locator(".jp-OutputArea", has_text="p99 commit latency")).to_contain_text("but it doesn't hold here.")
+    expect(page.locator(".jp-OutputArea", has_text="p99 commit latency")).to_contain_text("If this check is the book's")
     change(page, "exercises.regions", "tpc.exercises.regions.check(90)")
     page.keyboard.press("Shift+Enter")
     expect(exercise).to_contain_text("Right:")

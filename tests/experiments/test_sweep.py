@@ -116,7 +116,8 @@ def test_an_experiment_agrees_with_its_model_unless_it_is_expected_not_to(chapte
         if not ((in_a_cell and str(refusal).endswith(".")) or f"`{name}`" in str(refusal)):
             raise
         return
-    disagrees = not outcome.marks or "✗" in outcome.marks or "model is too high" in " ".join(outcome.text.split())
+    doubt = re.search("model is too high|search is inconclusive", " ".join(outcome.text.split()))
+    disagrees = not outcome.marks or "✗" in outcome.marks or doubt
     entry = f"'{name} = {value}' under [experiment.{which}] in {short(expected_path(chapter))}"
     if (chapter, which, name, value) in EXPECTED:
         assert disagrees, f"The model now agrees, so remove {entry}.\n{outcome.text}"

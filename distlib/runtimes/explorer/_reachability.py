@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
+from contextlib import AbstractContextManager
 from contextvars import ContextVar
 from dataclasses import replace
 from typing import Any
@@ -37,16 +38,21 @@ def check_reachable_states(space: Space, claims: Claims, bounds: Bounds, *, cove
     search = (SymmetricSearch if isinstance(space, SymmetricSpace) else Search)(space, claims, bounds)
     if covering:
         return _cover_first(search)
-    with reporting_on_interrupt(search.violations if _diagnoses.get() else dict):
+    with _reporting(search):
         search.run()
         return _conclude(search)
+
+
+def _reporting(search: Search) -> AbstractContextManager[None]:
+    findings = (search.violations, lambda: what_is_many(search.space)[0]) if _diagnoses.get() else ()
+    return reporting_on_interrupt(lambda: f"{len(search.states):,} states", *findings)
 
 
 def _cover_first(search: Search) -> Exploration:
     """Run a covering search instead of `search`, starting again whenever the claims read another class of messages."""
     while not (obstacle := _obstacle(search)):
         cover = _FirstCover(search)
-        with reporting_on_interrupt(cover.violations if _diagnoses.get() else dict):
+        with _reporting(cover):
             cover.run()
             if not cover.is_outdated:
                 return _shortened(_conclude(cover), cover)

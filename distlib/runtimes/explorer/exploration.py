@@ -382,8 +382,10 @@ def _explore_all(
     for name, goal in goals.items():
         if found is not None and found.violations and bounds.stop_at_violation:
             break
-        with reporting_on_interrupt(partial(dict, {} if found is None else found.violations)):
-            found = _with_liveness(found, name, LivenessSearch(space, name, goal, bounds, method.assumptions).decide())
+        search = LivenessSearch(space, name, goal, bounds, method.assumptions)
+        violations = dict(found.violations if found is not None else {})
+        with reporting_on_interrupt(lambda: f"{len(search.states):,} states", violations.copy):  # noqa: B023
+            found = _with_liveness(found, name, search.decide())
     assert found is not None
     if goals:
         named = {kind: tuple(claims[kind]) for kind in ("always", "sometimes", "eventually", "eventually_possible")}

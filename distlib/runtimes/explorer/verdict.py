@@ -14,7 +14,7 @@ from distlib.runtimes._steps import ENDING, listed, state_lines, wrapped
 from distlib.runtimes.explorer._limits import Limit
 from distlib.runtimes.explorer.timer_feasibility import fits_clocks
 from distlib.runtimes.trace import Trace
-from distlib.runtimes.validation import join
+from distlib.runtimes.validation import _without_traceback, join
 
 CUT_SHORT = "cut short"
 _BRIEFLY = {
@@ -247,7 +247,7 @@ class Exploration:
         """
         if self:
             return self
-        raise AssertionError(self._with_counterexamples())
+        raise _without_traceback(AssertionError(self._with_counterexamples()))
 
     def _with_counterexamples(self) -> str:
         runs = {**self.violations, **self.stuck}

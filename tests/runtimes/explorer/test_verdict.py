@@ -1,6 +1,7 @@
 """A verdict states its results first, names its bound, offers only advice that works, and survives an interruption."""
 
 import pickle
+import re
 from dataclasses import dataclass, replace
 
 import pytest
@@ -71,9 +72,18 @@ def is_interrupted_late(world):
 def test_an_interruption_shows_the_counterexamples_found_so_far(kind):
     with pytest.raises(KeyboardInterrupt) as interrupt:
         explore(NODES, always=IN_ORDER, max_states=100, **{kind: {"goal": is_interrupted_late}})
-    (note,) = interrupt.value.__notes__
+    note = interrupt.value.__notes__[-1]
     assert note.startswith('Found before the interruption: "in order" fails after 1 step.\n')
     assert "slow" in note.splitlines()[-1]
+
+
+@pytest.mark.parametrize("options", [{}, {"covering": True}, {"timing": Timing()}])
+def test_an_interrupted_search_says_how_far_it_got_and_that_it_is_inconclusive(options):
+    with pytest.raises(KeyboardInterrupt) as interrupt:
+        explore(NODES, sometimes=is_interrupted_late, **options)
+    extent, conclusion, *_ = interrupt.value.__notes__
+    assert re.fullmatch(r"The search was interrupted after [1-9]\d* (timed )?states\.", extent)
+    assert "inconclusive" in conclusion
 
 
 @pytest.mark.parametrize(("messages", "words"), [("multiset", "loses none"), ("fifo", "lossless")])

@@ -17,6 +17,7 @@ from distlib.node import AnyNode, World
 from distlib.runtimes._claims import around, compares_states, is_boolean
 from distlib.runtimes._guards import is_all_up, needs_a_crash
 from distlib.runtimes._steps import note_the_step, note_the_steps
+from distlib.runtimes.explorer._interruption import reporting_on_interrupt
 from distlib.runtimes.explorer._limits import Limit
 from distlib.runtimes.explorer._timed.counterexample import TimedTrace, realize, steady_clocks
 from distlib.runtimes.explorer._timed.result import TimedExploration
@@ -261,7 +262,8 @@ def explore_in_time(
     model, within = Model(nodes, rules, timing), {("within", "within"): bounds.within} if bounds.within else {}
     search = Search(model, goals | within, bounds)
     try:
-        runs, undecided = search.settle()
+        with reporting_on_interrupt(lambda: f"{search.states:,} timed states"):
+            runs, undecided = search.settle()
         doubtful = [goal for goal, run in runs.items() if goal[0] == "sometimes" and not is_all_up(run.world)]
         if doubtful:  # Look for witnesses in which every node is up.
             strict = {goal: around(goals[goal], _with_all_up) for goal in doubtful}
