@@ -13,12 +13,12 @@ import sys
 from base64 import b32encode
 from contextlib import ExitStack
 from symtable import symtable
-from textwrap import fill, wrap
+from textwrap import wrap
 from typing import Any
 from zlib import crc32
 
 Edits = dict[tuple[Any, str], tuple[dict[str, Any], dict[str, Any]]]
-in_force: Edits = {}
+_in_force: Edits = {}
 """The reader's functions and the notebook's values that they use, by the original and the stamp of their listing."""
 _undo = ExitStack()
 
@@ -55,7 +55,7 @@ class listing:
         caller = sys._getframe(1)
         self._original, self._notebook, self._file = original, caller.f_globals, caller.f_code.co_filename
         self._module = vars(sys.modules[original.__module__])
-        self._library = self._module.keys() - {name for _, borrowed in in_force.values() for name in borrowed}
+        self._library = self._module.keys() - {name for _, borrowed in _in_force.values() for name in borrowed}
         cell = ast.parse("".join(linecache.getlines(self._file)))
         if nodes := [node for node in ast.walk(cell) if (mark := mark_of(node)) and mark.lineno == caller.f_lineno]:
             self._run(cell, nodes[0], stamp)
@@ -90,11 +90,11 @@ class listing:
         differing = [name for name in written if written[name] != current.get(name)]
         changed = [name for name in differing if written[name] not in printed]
         edit = {key: self._compile(node, theirs, changed)} if changed else {}
-        before = enforce({other: each for other, each in in_force.items() if other != key} | edit)
+        before = enforce({other: each for other, each in _in_force.items() if other != key} | edit)
         if outdated := ", ".join(name for name in differing if name not in changed):
             print(f"The library's version of {outdated} differs from this listing, and is the one that runs.")
         if before or edit:
-            print(notice() or "The book's code is in force.")
+            print(*notices() or ["The book's code is in force."])
         if edit:
             print("To undo it, restore the code and run this cell again, or call listing.undo().")
 
@@ -122,24 +122,24 @@ class listing:
         return {name: members[name] for name in changed}, borrowed
 
 
-def notice() -> str:
-    """Return a sentence that names the edited functions, or an empty string if there are none."""
-    pairs = {(original.__name__, name): None for (original, _), (mine, _) in in_force.items() for name in mine}
+def notices() -> list[str]:
+    """Return a sentence that names the edited functions, if there are any."""
+    pairs = {(original.__name__, name): None for (original, _), (mine, _) in _in_force.items() for name in mine}
     names = ", ".join(name if name == owner else f"{owner}.{name}" for owner, name in pairs)
-    return names and fill(f"Your edit of {names} is in force.", 88)
+    return [f"Your edit of {names} is in force."] if names else []
 
 
 def require_no_edits() -> None:
     """Refuse to start work in other processes while an edit is in force, because they would import the book's code."""
-    if in_force:
+    if _in_force:
         raise ListingError("New processes would run the book's code. Write a subclass, and call listing.undo().")
 
 
 def enforce(edits: Edits) -> Edits:
     """Restore the library, make these edits, and return the earlier ones."""
-    global in_force
+    global _in_force
     _undo.close()
-    before, in_force = in_force, edits
+    before, _in_force = _in_force, edits
     for (original, _), (functions, borrowed) in edits.items():
         for name, value in borrowed.items():
             _set(sys.modules[original.__module__], name, value)

@@ -54,6 +54,7 @@ from IPython.core.getipython import get_ipython
 from IPython.display import display
 from scipy.special import bdtr, bdtrc, ndtr, ndtri, pdtri
 
+from distlib._listing import notices
 from distlib.analysis._stress.result import Findings
 from distlib.mathematics.estimates import Estimate, write_number
 from distlib.runtimes.explorer._limits import Limit
@@ -142,6 +143,8 @@ def claim(what: str, *, unit: str = "", within: float = _USUAL_TOLERANCE, **ways
         raise TypeError(f"a claim needs at least one result: pass one of {', '.join(WAYS)}")
     if isinstance(ways.get("checked"), Findings) and "simulated" not in ways:
         ways["simulated"] = ways.pop("checked")
+    for notice in () if any(map(_is_search, ways.values())) else notices():  # A search has its own.
+        print(notice)
     try:
         values = {way: _value(way, value) for way, value in ways.items()}
     except _SamplesError as failure:

@@ -44,6 +44,7 @@ from dataclasses import dataclass, field
 from types import EllipsisType, ModuleType
 from typing import Any
 
+from distlib._listing import notices
 from distlib.runtimes._guards import misspelt_methods
 from distlib.runtimes._mistakes import _explained
 from distlib.runtimes.explorer.exploration import Exploration, Limit, Verdict
@@ -140,7 +141,8 @@ class Exercise:
             print(f"Not yet. {hint}")
         else:
             print(f"Right: {self.explanation or self.question_summary}")
-        for warning in misspelt_methods([answer], (answer, self.check_answer)) if isinstance(answer, type) else ():
+        misspelt = misspelt_methods([answer], (answer, self.check_answer)) if isinstance(answer, type) else ()
+        for warning in (*misspelt, *notices()):
             print(warning)
 
     def require(self, answer: Any) -> None:

@@ -43,9 +43,9 @@ def ask(code: str, page: str, number: int | str, question: str, run: str = "", i
         if cell not in _boards:
             if len(_boards) == MOST_BOARDS:
                 del _boards[next(iter(_boards))]
-            _boards[cell] = *_open(cell, is_figure=is_figure), _listing.in_force
+            _boards[cell] = *_open(cell, is_figure=is_figure), _listing._in_force
         board, drawn, edits = _boards[cell]
-        if edits != _listing.in_force:
+        if edits != _listing._in_force:
             _listing.enforce(edits)
         try:
             found = _answer(board, question, run, drawn)

@@ -3,18 +3,20 @@
 import ast
 import json
 import linecache
+from concurrent.futures import Executor
 from functools import cache
 from textwrap import indent
 
 import pytest
 
 from book.kernel.needs import code_of, needs
-from distlib import _listing, deploy, listing
+from distlib import _listing, claim, deploy, explain, explore, listing, stress
 from distlib._listing import ListingError, checksums
 from distlib.browser import cells as sandbox
 from distlib.consistency import consensus
 from distlib.consistency import voting as vote
 from distlib.consistency.voting import protocol
+from distlib.runtimes.simulator.many_seeds import replicate
 from tests.controls.mistakes import Patch
 from tests.experiments.editing import cells_of, run_edited
 from tools._chapter.listings import UnlistableError, refresh
@@ -158,10 +160,30 @@ def test_an_edit_that_cannot_be_applied_is_refused_and_changes_nothing(run, sour
     assert kept() == OLD
 
 
-def test_deploy_refuses_to_run_without_an_edit(run):
+def test_every_verdict_tick_and_exercise_names_the_edit_once(run, capsys):
+    nodes, true = vote.register(replicas=1, write=1, ann=(1,)), {"true": lambda world: len(world.nodes) == 2}
+    earlier = explore(nodes, always=true)
+    run(CARELESS)
+    results = {
+        "checked": explore(nodes, always=true),
+        "simulated": stress(nodes, always=true, runs=2),
+        "explained": explain(nodes, always=true),
+        "predicted": 1,
+    }
+    for way, result in results.items():
+        claim("it holds", **{way: result})
+        assert capsys.readouterr().out.count("Your edit of Replica.on_store is in force.") == 1
+        assert way == "predicted" or "Your edit" in str(result)
+    assert "Your edit" in run("vote.exercises.better.check('three')")
+    assert "Your edit" not in str(earlier)
+
+
+def test_other_processes_are_refused_because_they_would_lack_the_edit(run):
     run(CARELESS)
     with pytest.raises(ListingError, match="New processes"):
         deploy(vote.register())
+    with pytest.raises(ListingError, match="New processes"):
+        replicate(abs, 2, executor=Executor())
 
 
 def test_every_cell_below_needs_an_edited_listing_and_none_needs_an_unedited_one():
@@ -192,7 +214,15 @@ def test_deleting_one_line_of_raft_shows_two_customers_with_the_same_number():
     (edited,) = (number for number, source in enumerate(sources) if "\n            and place.term ==" in source)
     sources[edited] = "\n".join(line for line in sources[edited].split("\n") if "and place.term ==" not in line)
     check = next(number for number in range(edited, len(sources)) if "claim(" in sources[number])
-    outcome = run_edited([*sources[: check + 1]], edited)
+    outcome = run_edited(sources[: check + 1], edited)
     assert outcome.marks == "✗"
     assert "tells customer a: number 1" in outcome.text
     assert "tells customer b: number 1" in outcome.text
+
+
+def test_deleting_the_version_test_of_voting_fails_the_next_check():
+    sources, _ = cells_of("consistency/voting")
+    (edited,) = (number for number, source in enumerate(sources) if VERSION_TEST in source)
+    sources[edited] = sources[edited].replace(VERSION_TEST, "")
+    check = next(number for number in range(edited, len(sources)) if "claim(" in sources[number])
+    assert '✗ "linearizable" fails' in run_edited(sources[: check + 1], edited).text

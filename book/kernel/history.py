@@ -145,7 +145,7 @@ class History:
         if len(self._checkpoints) == len(self.done):
             names, patches, states = dict(self._names), self._patches(), _random_states()
             used = None if states == self._unused_random_states else states
-            self._checkpoints.append(Checkpoint(names, self._fingerprint(names), patches, used, _listing.in_force))
+            self._checkpoints.append(Checkpoint(names, self._fingerprint(names), patches, used, _listing._in_force))
         self._is_unfinished = True
         with self._libraries.watching_imports():
             yield

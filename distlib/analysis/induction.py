@@ -32,6 +32,7 @@ from random import Random
 from textwrap import fill
 from typing import Any, NamedTuple, TypeAlias
 
+from distlib._listing import notices
 from distlib.figures.figure import Shown
 from distlib.figures.spacetime import spacetime
 from distlib.figures.svg import escape
@@ -85,11 +86,13 @@ class Explanation(Shown):
     _background: tuple[str, ...] = ()  # routine notes, which only the claim's record keeps
 
     def __init__(self, told: str, *, tried: str = "", sentence: str = "", figure: Shown | None = None) -> None:
+        told = "\n".join([told, *notices()])
         super().__init__(alt=told, caption=told)
-        self.tried, self.sentence, self.figure = tried, sentence, figure
+        self.tried, self.sentence, self.figure, self._notes = tried, sentence, figure, (*notices(),)
 
     def _render(self) -> str:
-        return self.figure.html if self.figure else f"<pre>{escape(self.alt)}</pre>"
+        notes = "".join(f"<pre>{escape(note)}</pre>" for note in self._notes)
+        return self.figure.html + notes if self.figure else f"<pre>{escape(self.alt)}</pre>"
 
     def __repr__(self) -> str:
         return self.alt
@@ -320,7 +323,7 @@ def _explained(hunt: Hunt, goals: Sequence[str], caveat: str, extent: str) -> Ex
         caveat,
     ]
     explanation = Explanation("\n".join(fill(sentence, 88) for sentence in told if sentence), tried=tried)
-    explanation._notes = (caveat,) if caveat else ()
+    explanation._notes += (caveat,) if caveat else ()
     explanation._background = (extent,) if extent else ()
     return explanation
 

@@ -45,6 +45,7 @@ def speak(shell: Any, tables: str) -> None:
     _translate_boards(Path(tables), words)
     _translate_displays(shell, say)
     _translate_printed_text(say)
+    _translate_short_errors(shell, say)
     # A dial redraws itself by updating a widget, which bypasses the display hooks.
     DIAL_FIGURE.install(lambda *arguments: in_output(Interactive._figure(*arguments), say))
     DIAL_LABEL.install(lambda text: say(text) or text)
@@ -81,6 +82,16 @@ def _translate_displays(shell: Any, say: Say) -> None:
     # `pre_execute` fires in the right thread before each cell and each callback.
     shell.events.register("pre_execute", register_in_this_thread)
     register_in_this_thread()
+
+
+def _translate_short_errors(shell: Any, say: Say) -> None:
+    """Translate the errors that show a message in place of a traceback, such as the refusal of an edit."""
+    show = shell._showtraceback
+
+    def show_translated(kind: type, error: BaseException, lines: list[str]) -> None:
+        show(kind, error, [in_lines(line, say) for line in lines] if hasattr(error, "_render_traceback_") else lines)
+
+    shell._showtraceback = show_translated
 
 
 def _translate_printed_text(say: Say) -> None:

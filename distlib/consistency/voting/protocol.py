@@ -110,7 +110,7 @@ class Client(Node):
     def on_start(self, saved):
         if saved is None:
             return self.begin()
-        # The interrupted operation may still take effect, and replies to both of its phases may still arrive.
+        # The interrupted operation may still take effect, and its replies may still arrive.
         return replace(saved, to_do=saved.to_do[1:], turn=saved.turn + 2).begin()
 
     def begin(self, *before):
@@ -133,7 +133,7 @@ class Client(Node):
     def send(self):
         question = Store(self.turn, self.newest) if self.storing else Ask(self.turn)
         questions = [Send(name, question) for name in self.replicas]
-        timeout = TIMEOUT if self.timeout_seconds is None else (self.timeout_seconds, self.timeout_seconds)
+        timeout = TIMEOUT if self.timeout_seconds is None else (self.timeout_seconds,) * 2
         return self, (*questions, SetTimer("again", timeout))
 
     def on_timer(self, again):

@@ -37,7 +37,7 @@ from functools import partial
 from types import FunctionType
 from typing import Any
 
-from distlib import _hooks
+from distlib import _hooks, _listing
 from distlib.node import Map, Node, Step, World, require_nodes
 from distlib.runtimes._claims import read_claims
 from distlib.runtimes._guards import holds_at_start, restarted_clients, witnessed_at_start
@@ -270,6 +270,7 @@ def explore(
         notes = *restarted_clients(found.violations.values()), *witnessed_at_start(found.witnesses), *assumed
         found = replace(found, _notes=(*found._notes, *notes), in_vain=(*found.in_vain, *doubts))
         found = replace(found, _shares_state=bool(doubts))
+    found = replace(found, _notes=(*found._notes, *_listing.notices()))
     return replace(found, _within=_describe(within), _allows_timing=not untimed)
 
 
