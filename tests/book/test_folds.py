@@ -1,6 +1,7 @@
 """A page folds what a reader can skip, says what each fold holds, and keeps all the code."""
 
 import re
+from copy import copy
 
 import nbformat
 import pytest
@@ -16,6 +17,7 @@ from tools import chapter
 
 FIGURE = '<figure class="ds-figure"><figcaption>Both write <code>x</code> &amp; one is lost.</figcaption></figure>'
 LISTING = '<div class="highlight ds-source"><pre>def on_ask(self): ...</pre></div>'
+EDITABLE = 'from bank import Bank\n\n@listing(Bank, "abcd")\nclass Bank:\n    pass\n\n@listing(f, "efgh")\ndef f(): ...'
 DRAWING = 'found = explore(nodes)\nspacetime(found, "Both write `x` "\n          "& one is lost.", names=["a"])'
 
 
@@ -45,6 +47,7 @@ SECTIONS = {
         cell("source(tpc.Bank)", "hide-output", html=LISTING),
         cell("source(tpc.Coordinator)", "hide-output", html=LISTING),
     ],
+    "Editable": [cell(EDITABLE, "listing")],
     "Your turn": [
         cell("exercise.check(Mine)", "live"),
         new_markdown_cell("Compare."),
@@ -59,7 +62,7 @@ def built(folder, language):
     for heading, below in SECTIONS.items():
         cells += [new_markdown_cell(f"## {heading}"), *below]
     nbformat.write(new_notebook(cells=cells, metadata={"language_info": chapter.LANGUAGE}), folder / "index.ipynb")
-    settings = f"extensions=['myst_nb', 'folds', 'captions']; {language=}; nb_execution_mode='off'"
+    settings = f"extensions=['myst_nb', 'folds', 'captions', 'listing_marks']; {language=}; nb_execution_mode='off'"
     (folder / "conf.py").write_text(settings, "utf-8")
     with pytest.MonkeyPatch.context() as patch:
         patch.syspath_prepend(ROOT / "book" / "_ext")
@@ -105,6 +108,13 @@ def test_a_caption_is_shortened_in_open_code_unless_the_code_is_always_editable(
 def test_a_bare_source_call_becomes_a_title_but_one_that_computes_stays_open(small):
     assert labels(small, "listings") == ["tpc.Bank", "Show the code of tpc.Bank and tpc.Coordinator"]
     assert open_code(small, "listings") == ["source(tpc.Bank, left_out=leave_out(nodes))"]
+
+
+def test_an_editable_listing_shows_neither_its_decorators_nor_its_imports(small):
+    code = copy(small.select_one("#editable pre"))
+    for mark in code.select(".listing-mark"):
+        mark.extract()
+    assert code.text == "class Bank:\n    pass\n\ndef f(): ...\n"
 
 
 def test_a_solution_says_that_it_is_one(small):

@@ -55,6 +55,20 @@ def test_edits_to_an_experiment_and_a_protocol_take_effect_and_survive_a_restart
         assert tab.code(EXPERIMENT) == five
 
 
+def test_an_edited_listing_reaches_the_check_below_it_and_reset_restores_the_book_without_a_restart(server, tab, page):
+    tab.open(server)
+    listing, check = "def on_store(self, client, turn, version):\n        answer", "with any 1 crash"
+    assert "@listing" not in page.locator(".tag_listing").first.inner_text()
+    tab.change(listing, r" +if version <= self.newest:\n.*\n", "")
+    assert "Your edit of Replica.on_store is in force" in tab.run(listing)
+    assert re.search(r'✗ "linearizable" fails.*Your edit of', tab.answer(check), re.DOTALL)
+    assert tab.do("two_writes", "return cell.matches('.out-of-date')")
+    kernels = server.kernels()
+    tab.press(listing, "Reset")
+    assert re.fullmatch(r"✓(?!.*Your edit).*", tab.run(check), re.DOTALL)
+    assert server.kernels() == kernels
+
+
 def test_a_page_at_rest_has_few_buttons_and_a_click_opens_an_editor(server, tab, page):
     tab.open(server)
     editable = page.locator(f"{EXPERIMENT}, .tag_live")
