@@ -33,6 +33,9 @@ row, picture = Interactive(draw, dials, alt='A dial.', caption='A dial.').widget
     "figure": """\
 from distlib.figures.figure import Figure
 Figure('<svg viewBox="0 0 90 90"><text>in doubt</text></svg>', alt='in doubt', caption='A label.')""",
+    "refusal": """\
+from distlib._listing import ListingError
+get_ipython().showtraceback((ListingError, ListingError('in doubt'), None))""",
     "board": """\
 from distlib import board
 from distlib.puzzles import puzzle
@@ -64,6 +67,10 @@ def outputs(tmp_path_factory):
 
 def test_printed_text_is_translated(outputs):
     assert "".join(output.text for output in outputs["printed"]) == "存疑\n"
+
+
+def test_the_refusal_of_an_edit_is_translated_and_has_no_traceback(outputs):
+    assert outputs["refusal"][0].traceback == ["This edit wasn't applied.\n存疑"]
 
 
 def test_a_drawing_is_translated_and_remains_an_image(outputs):
