@@ -32,6 +32,7 @@ from random import Random
 from textwrap import fill
 from typing import Any, NamedTuple, TypeAlias
 
+from distlib._listing import notices
 from distlib.figures.figure import Shown
 from distlib.figures.spacetime import spacetime
 from distlib.figures.svg import escape
@@ -39,13 +40,14 @@ from distlib.figures.system_state import Step, moment
 from distlib.node import Node, World, require_nodes
 from distlib.runtimes._claims import compares_states, is_boolean, read_claims
 from distlib.runtimes._shared_state import SharedState
+from distlib.runtimes.explorer._interruption import reporting_on_interrupt
 from distlib.runtimes.explorer.breadth_first import Bounds, Search
 from distlib.runtimes.explorer.fault_model import Rules
 from distlib.runtimes.explorer.path_to_trace import choice_of
 from distlib.runtimes.explorer.state_space import FIELD, FIELD_BITS, Move, Space
 from distlib.runtimes.explorer.world_view import HistoryIsReadError
 from distlib.runtimes.trace import Kind, Trace
-from distlib.runtimes.validation import join, require_by_name, require_several
+from distlib.runtimes.validation import _without_traceback, join, require_by_name, require_several
 
 Sentence: TypeAlias = Callable[[World], bool]
 
@@ -84,11 +86,13 @@ class Explanation(Shown):
     _background: tuple[str, ...] = ()  # routine notes, which only the claim's record keeps
 
     def __init__(self, told: str, *, tried: str = "", sentence: str = "", figure: Shown | None = None) -> None:
+        told = "\n".join([told, *notices()])
         super().__init__(alt=told, caption=told)
-        self.tried, self.sentence, self.figure = tried, sentence, figure
+        self.tried, self.sentence, self.figure, self._notes = tried, sentence, figure, (*notices(),)
 
     def _render(self) -> str:
-        return self.figure.html if self.figure else f"<pre>{escape(self.alt)}</pre>"
+        notes = "".join(f"<pre>{escape(note)}</pre>" for note in self._notes)
+        return self.figure.html + notes if self.figure else f"<pre>{escape(self.alt)}</pre>"
 
     def __repr__(self) -> str:
         return self.alt
@@ -99,7 +103,7 @@ class Explanation(Shown):
     def require_holds(self) -> Explanation:
         """Return this explanation if it confirms the invariants, and raise an AssertionError otherwise."""
         if not self.tried:
-            raise AssertionError(self.alt)
+            raise _without_traceback(AssertionError(self.alt))
         return self
 
 
@@ -226,7 +230,8 @@ def _search(kind: type[Search], space: Space, sentences: Mapping[str, Sentence])
         for name, holds in sentences.items():
             space.looks.asking = name
             holds(space.world(next(iter(space.initial()))))
-        search.run()
+        with reporting_on_interrupt(lambda: f"{len(search.states):,} states"):
+            search.run()
     except HistoryIsReadError:
         raise ValueError(
             "an invariant for `explain` must describe a single state, so it can't read `world.history`"
@@ -318,7 +323,7 @@ def _explained(hunt: Hunt, goals: Sequence[str], caveat: str, extent: str) -> Ex
         caveat,
     ]
     explanation = Explanation("\n".join(fill(sentence, 88) for sentence in told if sentence), tried=tried)
-    explanation._notes = (caveat,) if caveat else ()
+    explanation._notes += (caveat,) if caveat else ()
     explanation._background = (extent,) if extent else ()
     return explanation
 

@@ -37,7 +37,7 @@ from functools import partial
 from types import FunctionType
 from typing import Any
 
-from distlib import _hooks
+from distlib import _hooks, _listing
 from distlib.node import Map, Node, Step, World, require_nodes
 from distlib.runtimes._claims import read_claims
 from distlib.runtimes._guards import holds_at_start, restarted_clients, witnessed_at_start
@@ -270,6 +270,7 @@ def explore(
         notes = *restarted_clients(found.violations.values()), *witnessed_at_start(found.witnesses), *assumed
         found = replace(found, _notes=(*found._notes, *notes), in_vain=(*found.in_vain, *doubts))
         found = replace(found, _shares_state=bool(doubts))
+    found = replace(found, _notes=(*found._notes, *_listing.notices()))
     return replace(found, _within=_describe(within), _allows_timing=not untimed)
 
 
@@ -382,8 +383,10 @@ def _explore_all(
     for name, goal in goals.items():
         if found is not None and found.violations and bounds.stop_at_violation:
             break
-        with reporting_on_interrupt(partial(dict, {} if found is None else found.violations)):
-            found = _with_liveness(found, name, LivenessSearch(space, name, goal, bounds, method.assumptions).decide())
+        search = LivenessSearch(space, name, goal, bounds, method.assumptions)
+        violations = dict(found.violations if found is not None else {})
+        with reporting_on_interrupt(lambda: f"{len(search.states):,} states", violations.copy):  # noqa: B023
+            found = _with_liveness(found, name, search.decide())
     assert found is not None
     if goals:
         named = {kind: tuple(claims[kind]) for kind in ("always", "sometimes", "eventually", "eventually_possible")}
