@@ -24,6 +24,7 @@ from tests.book.term import SAVED_NOTEBOOKS, autosave, follow_link, nginx, resto
 from tests.book.test_publishing import SUBPATH, StrictHost
 from tests.repository import ROOT
 from tools import paper
+from tools.lectures import LECTURES
 from tools.site import check, lite, notebooks, wheels
 from tools.site.__main__ import build
 from tools.site._built_pages import parse, read_page
@@ -50,7 +51,7 @@ dials(draw, Dial("sides", (4, 6, 8), 6))
 
 @pytest.fixture(scope="module")
 def publish(book, browser, tmp_path_factory):
-    """Return a function that builds a site whose handouts have one chapter, and returns its folder and warnings."""
+    """Return a function that builds a site with a short PDF and one lecture, and returns its folder and warnings."""
     subprocess.run([sys.executable, "-m", "pip", "install", "-r", ROOT / "requirements-site.txt"], check=True)
     mirror, files = tmp_path_factory.mktemp("mirror"), tmp_path_factory.mktemp("files")
     wheel_mirror.fill(mirror)
@@ -71,6 +72,7 @@ def publish(book, browser, tmp_path_factory):
             patch.setattr(wheels, "CACHE", tmp_path_factory.mktemp("cache"))
             patch.setattr(lite, "write_notebooks", write_notebooks)
             patch.setattr(paper, "PRINTED", ("book/index", f"chapters/{SPANNER}", f"chapters/{LAB}"))
+            patch.setattr("tools.site.__main__.notebooks", lambda: {"paxos": LECTURES / "paxos.ipynb"})
             patch.setattr(check, "CHAPTER", chapter)
             warnings = build(book, site, browser, address + path, mirror / "pyodide-lock.json")
         return site, [warning for warning in warnings if "Chinese font" not in warning]
@@ -126,6 +128,11 @@ def test_after_a_passed_check_the_chapter_and_its_experiment_link_to_the_noteboo
     address = f"{up}/lite/lab/index.html?path={language}/{SPANNER}.ipynb"
     assert links(page, "[href*='lite/']") == [address, address]
     assert links(page, ".how-to-run a") == [address]
+
+
+def test_the_course_plan_links_to_a_lecture_and_its_handout(site):
+    found = links(site / "book/teaching.html", "[href*='lectures/']")
+    assert found == ["../lectures/paxos.html", "../lectures/paxos.pdf"]
 
 
 def test_a_labs_deck_is_not_linked_and_its_address_leads_to_the_lab(site):

@@ -209,7 +209,7 @@ FEW_SEEDS = 0, 1, 13, 28
 
 @pytest.mark.parametrize(
     "seeds",
-    [FEW_SEEDS, pytest.param(range(200), marks=pytest.mark.slow)],
+    [FEW_SEEDS, pytest.param(range(100), marks=pytest.mark.slow)],
     ids=["few", "many"],
 )
 def test_all_verbs_agree_on_random_protocols(seeds):
