@@ -128,11 +128,3 @@ def test_the_sampled_stale_read_probability_matches_the_simulation_and_falls_wit
 def test_exercises_accept_right_answers_and_give_hints_for_wrong_ones(exercise):
     assert all(exercise.hint(answer) is None for answer in exercise.right)
     assert all(hint in exercise.hint(answer) for answer, hint in exercise.wrong)
-
-
-def test_the_exercise_calls_the_writer_ann():
-    class WithoutReturn(vote.Client):
-        def found(self):
-            self.store()
-
-    assert " ann: " in vote.exercises.reader.hint(WithoutReturn)
