@@ -38,6 +38,8 @@ ROOM = 13.5  # space reserved for a line of text, in pixels
 ROW = 22.0  # average distance between consecutive events, in pixels
 LONGEST_WAIT = 55.0  # pixels
 NEAR = 13.0  # minimum distance between two events on one lane, in pixels
+STUB = 30.0  # length in pixels of an arrow that enters from the side
+NARROWEST_GAP = 100.0  # pixels between lanes, below which they don't make way for such an arrow
 STRETCHES = (1.0, 1.2, 1.5)
 FAULT = 30.0  # extra height, in pixels, that is worth paying to avoid one label collision
 UNITS = ((0.1, "s", 1.0), (1e-4, "ms", 1e3), (0.0, "µs", 1e6))  # minimum tick interval, unit, units per second
@@ -135,6 +137,7 @@ def spacetime(
     lasting, walls = bands(trace, shown, node_label), partitions(trace)
     periods = [period for period in downtimes(trace) if period.node in shown]
     moments = [arrow.end for arrow in told] + [arrow.send for arrow in told if arrow.send.node in shown] + marked
+    moments += [timer for arrow in told if arrow.send.node in shown and (timer := _timer_before_save(trace, arrow))]
     things: list[Band | Period | Partition] = [*lasting, *periods, *walls]
     moments += [event for one in things for event in (one.start, one.end) if event is not None]
     moments += trace.of(Kind.START) if is_whole and not told else ()
@@ -146,9 +149,11 @@ def spacetime(
     if message_label is not None:
         said = {message: message_label(message) for message in said}
     is_simulated = isinstance(run, Run)  # Its times are seconds, even if all of them are whole.
+    outside = _room_outside(told, said, shown, width)
     tries = []
     for stretch in STRETCHES:
-        sheet = Sheet(trace, shown, width, events, _heights(events, told, shown, stretch), _is_simulated=is_simulated)
+        heights = _heights(events, told, shown, stretch)
+        sheet = Sheet(trace, shown, width, events, heights, _is_simulated=is_simulated, _outside=outside)
         sheet._draw_cycle()
         sheet.draw_lanes(periods)
         for band in lasting:
@@ -204,6 +209,23 @@ def _comes_in(arrow: Arrow, names: Sequence[str]) -> bool:
     return arrow.send.node not in names or arrow.send.node == arrow.end.node
 
 
+def _room_outside(told: Sequence[Arrow], said: Mapping[Any, str], names: Sequence[str], width: float) -> float:
+    """Return the room for messages to enter the last lane from outside, where no arrow crosses their labels, or 0."""
+    sends = [arrow.send for arrow in told if arrow.end.node == names[-1] and _comes_in(arrow, names)]
+    labelled = [STUB + 2 * half_width(said[send.value]) for send in sends]
+    room = max([0.0, *labelled, *(7 + 2 * half_width(f"from {send.node}") for send in sends)])
+    return room if width - MARGIN - room >= NARROWEST_GAP * (len(names) - 0.57) else 0.0
+
+
+def _timer_before_save(trace: Trace, arrow: Arrow) -> Event | None:
+    """Return the timer that caused a message, if the node saved something in between."""
+    cause = _trigger(trace, arrow.send)
+    if cause is None or cause.kind is not Kind.TIMER:
+        return None
+    between = (trace[number] for number in range(cause.number, arrow.send.number))
+    return cause if any(event.kind is Kind.SAVE and event.node == cause.node for event in between) else None
+
+
 def _heights(events: Sequence[Event], told: Sequence[Arrow], names: Sequence[str], stretch: float) -> dict[int, float]:
     """Return the y coordinate of each event, keyed by event number."""
     pace, near = _pace(events), NEAR * stretch
@@ -247,10 +269,12 @@ class Sheet:
     lines: list[tuple[Point, Point]] = field(default_factory=list)
     legend: dict[str, str] = field(default_factory=dict)
     _is_simulated: bool = False
+    _outside: float = 0.0
 
     def __post_init__(self) -> None:
         self.bottom = max(self.heights.values()) + 18
-        self.gap = (self.width - MARGIN) / len(self.names)
+        across, count = self.width - MARGIN, len(self.names)
+        self.gap = min(across / count, (across - self._outside) / (count - 0.57))
         # Labels prefer the right of a lane, so leave more room after the last lane than before the first.
         self.lanes = {name: MARGIN + self.gap * (index + 0.43) for index, name in enumerate(self.names)}
         self.pace = _pace(self.events)
@@ -398,7 +422,8 @@ class Sheet:
         is_lost = arrow.end.kind is Kind.LOSE
         head = target, self.at(arrow.end)
         if source is None:
-            tail = target + (-30 if arrow.end.node == self.names[-1] else 30), head[1] - 8
+            is_cramped = arrow.end.node == self.names[-1] and not self._outside
+            tail = target + (-STUB if is_cramped else STUB), head[1] - 8
         else:
             tail = source, self.at(arrow.send)
             if is_lost and arrow.end.note != "down":  # lost in flight: end the arrow midway, between two lanes
@@ -409,7 +434,11 @@ class Sheet:
         parts = [svg.segment(tail, head, f"ds-line{manner}"), cross(head, 5) if is_lost else arrowhead(tail, head)]
         if source is not None:
             is_timed = (cause := _trigger(self.trace, arrow.send)) is not None and cause.kind is Kind.TIMER
-            parts.append(_clock(tail) if is_timed else svg.circle(tail, 3, "ds-fill"))
+            timer = _timer_before_save(self.trace, arrow)
+            parts.append(_clock(tail) if is_timed and not timer else svg.circle(tail, 3, "ds-fill"))
+            if timer and timer.number in self.heights:
+                parts.append(svg.group([_clock((source, self.at(timer)))], "ds-calm"))
+                self.boxes.append(Box(source - 5, self.at(timer) - 5, source + 5, self.at(timer) + 5))
             if is_timed:
                 self.legend["timer fires"] = svg.group([_clock((12, 0))], "ds-calm")
         if is_lost:

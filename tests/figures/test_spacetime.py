@@ -211,3 +211,26 @@ def test_a_simulation_in_whole_seconds_has_an_axis_in_seconds():
     run = simulate(tpc.banks(2), seed=1, network=Network(Link(Constant(1))), until_seconds=2)
     assert all(float(event.time_seconds).is_integer() for event in run.trace)
     assert ">s</text>" in spacetime(run, "A slow network.")._render()
+
+
+def test_a_timer_is_drawn_above_the_save_that_it_causes():
+    @dataclass(frozen=True)
+    class Saver(Asker):
+        def on_start(self, saved):
+            return self, (SetTimer("ask", (0.01, 0.01)),)
+
+        def on_timer(self, name):
+            return self, (Save("asked"), Send("oracle", Question("rain", 1)))
+
+    body = spacetime(simulate(NODES | {"asker": Saver()}, seed=1), "A question.").drawing.body
+    clocks = re.findall(r'<circle cx="[\d.]+" cy="([\d.]+)" r="4.5"', body)
+    saves = re.findall(r'<title>save[^<]*</title><g transform="translate\([\d.]+ ([\d.]+)\)', body)
+    assert float(clocks[0]) < min(map(float, saves))
+
+
+def test_a_message_from_the_side_reaches_the_last_lane_from_outside():
+    figure = spacetime(simulate(tpc.banks(2), seed=1), "A transfer.", names=["p1", "coordinator"])
+    lane = float(re.search(r'<text x="([\d.]+)"[^>]*>coordinator<', figure.drawing.body)[1])
+    senders = re.findall(r'<text x="([\d.]+)"[^>]*>from p2<', figure.drawing.body)
+    assert senders
+    assert all(lane < float(x) < 385 for x in senders)
