@@ -48,6 +48,7 @@ from tools._chapter.listings import UnlistableError, refresh
 from tools._chapter.redirects import Redirects, write_redirects
 from tools._chapter.stale_numbers import stale_numbers
 from tools._lab.folded_outputs import fold_output
+from tools.bets import ASKED
 from tools.outputs import WIDGET_VIEW, difference, is_folded
 from tools.stored_figures import stored
 
@@ -191,7 +192,10 @@ def canonical(notebook: nbformat.NotebookNode) -> str:
     for cell in notebook.cells:
         for key in CHURNING_CELL_METADATA:
             cell.metadata.pop(key, None)
-        if folds := {FOLDED[tag]: True for tag in cell.metadata.get("tags", []) if tag in FOLDED}:
+        folds = {FOLDED[tag]: True for tag in cell.metadata.get("tags", []) if tag in FOLDED}
+        if any(ASKED.search(output.get("text", "")) for output in cell.get("outputs", [])):  # the answer to a bet
+            folds["outputs_hidden"] = True
+        if folds:
             cell.metadata["jupyter"] = nbformat.from_dict(folds)
         if cell.cell_type == "code":
             cell.outputs = _merged([output for output in map(_still, cell.outputs) if output is not None])

@@ -169,6 +169,11 @@ def test_a_cell_collapsed_in_the_book_is_collapsed_in_jupyterlab() -> None:
     ]
 
 
+def test_the_answer_to_a_bet_is_collapsed_in_jupyterlab():
+    cells = canonical_cells(code("x", stream("2.0 times the downtime, your bet: 0.1\n")), code("y", stream("2.0\n")))
+    assert [cell["metadata"].get("jupyter") for cell in cells] == [{"outputs_hidden": True}, None]
+
+
 def test_text_that_jupyterlab_saved_in_a_fold_is_stored_as_text_again(tmp_path, monkeypatch):
     def run(notebook, *_):
         notebook.cells[0].outputs = [nbformat.from_dict(stream("42\n"))]
