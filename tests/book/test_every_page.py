@@ -37,7 +37,7 @@ SETTLE = """async () => {
   await document.fonts.ready;
   for (let frame = 0; frame < 3; frame++) await new Promise(requestAnimationFrame);
 }"""
-DIALS = "article .ds-dial input[type=range]"
+DIALS = "article .ds-dial input[type=range]:not(.calculator-in-notebook *)"
 CHAPTER = "chapters/transactions/two_phase_commit"
 LAID_OUT_ON_LOADING = ("book/index", "book/puzzles")
 """The pages whose boards choose between a desktop's layout and a phone's when they load."""
@@ -80,9 +80,6 @@ def test_every_dial_responds_to_the_keyboard(visit):
     assert dials or visit.name != CHAPTER, "the selector no longer finds the dials"
     for dial in dials:
         assert turn(dial) == (True, True), "a dial moves, and the words or the drawing beside it do not"
-        # The calculator makes no prediction for unsafe quorums, so its other dials would change nothing.
-        if "quorums don't intersect" in dial.locator("xpath=ancestor::figure[1]").locator("output").inner_text():
-            dial.press("ArrowLeft")
 
 
 def test_a_page_does_not_scroll_sideways_on_a_narrow_phone(visit):

@@ -1,0 +1,55 @@
+/* The book's three models, for the calculator on a page that has no scipy. A test compares them with the originals. */
+"use strict";
+book.models = (() => {
+  const sum = (values) => values.reduce((total, value) => total + value, 0);
+
+  /* Return the probability that fewer than `needed` of some independent events happen, given how likely each is to fail. */
+  const tooFew = (needed, failures) => {
+    let counts = [1]; // the probabilities that exactly 0, 1, 2, … of the events so far have happened
+    for (const fails of failures) {
+      counts = [...counts, 0].map((same, count) => same * fails + (counts[count - 1] ?? 0) * (1 - fails));
+    }
+    return sum(counts.slice(0, Math.max(needed, 0)));
+  };
+
+  /* Return the probability that a standard normal variable exceeds `z` (Abramowitz and Stegun, formula 26.2.17). */
+  const normalTail = (z) => {
+    if (z < 0) return 1 - normalTail(-z);
+    const t = 1 / (1 + 0.2316419 * z);
+    const series = t * (0.31938153 + t * (-0.356563782 + t * (1.781477937 + t * (-1.821255978 + t * 1.330274429))));
+    return (series * Math.exp(-z * z / 2)) / Math.sqrt(2 * Math.PI);
+  };
+
+  const Z_OF_P99 = 2.326348;
+  /* Return the lognormal delay that has this median and p99. It is fixed if they are equal. */
+  const delay = (median, p99) => {
+    const shape = p99 > median ? Math.log(p99 / median) / Z_OF_P99 : 0;
+    const exceeds = (time) => (shape && time > 0 ? normalTail(Math.log(time / median) / shape) : Number(time < median));
+    return { exceeds, at: (z) => median * Math.exp(shape * z), spread: median * shape };
+  };
+
+  const STEP = 0.02;
+  const SLICES = Array.from({ length: 600 }, (_, index) => (index - 299.5) * STEP).map((z) => [z, normalTail(z - STEP / 2) - normalTail(z + STEP / 2)]);
+  /* Return the probability that two delays together exceed `time`. We slice the steadier one, which keeps the sum smooth. */
+  const sumExceeds = (first, second, time) => {
+    const [steady, other] = first.spread < second.spread ? [first, second] : [second, first];
+    return sum(SLICES.map(([z, weight]) => weight * other.exceeds(time - steady.at(z))));
+  };
+
+  /* Return the time within which the fraction `level` of commits finish, for a leader that saves while it sends. */
+  const commitTime = (level, quorum, roundTrips, disk, waitsForOwnDisk) => {
+    const late = (time) => {
+      const [leader, followers] = [disk.exceeds(time), roundTrips.map((trip) => sumExceeds(trip, disk, time))];
+      return (1 - leader) * tooFew(quorum - 1, followers) + leader * (waitsForOwnDisk ? 1 : tooFew(quorum, followers));
+    };
+    let [low, high] = [0, disk.at(5) + Math.max(0, ...roundTrips.map((trip) => trip.at(5)))];
+    while (high - low > Math.max(1e-5 * high, 1e-9)) {
+      const middle = (low + high) / 2;
+      if (late(middle) > 1 - level) low = middle;
+      else high = middle;
+    }
+    return high < 1e-8 ? 0 : high;
+  };
+
+  return { tooFew, delay, commitTime };
+})();

@@ -1,0 +1,118 @@
+"""The page's calculator agrees with the scipy models, and explains bad input beside its field."""
+
+import random
+import re
+import tomllib
+
+import numpy as np
+import pytest
+from scipy import stats
+
+from book._ext.calculator import form
+from distlib.planning import Deployment, Failures, at_least
+from tests.repository import ROOT
+
+pytestmark = pytest.mark.browser
+
+SECONDS = {"days": 86_400, "hours": 3600, "minutes": 60, "seconds": 1}
+FILL = """(values) => {
+  const form = document.forms[0];
+  form.reset();
+  for (const [name, value] of Object.entries(values)) form[name][name === "waits" ? "checked" : "value"] = value;
+  form.dispatchEvent(new Event("input"));
+  const texts = (selector, text) =>
+    Object.fromEntries([...form.querySelectorAll(selector)].map((one) => [one.name, text(one)]));
+  return {
+    ...texts("output", (one) => [...one.children].map((part) => part.textContent).join(" ")),
+    errors: texts("[aria-invalid]", (one) => one.nextElementSibling.textContent),
+  };
+}"""
+
+
+@pytest.fixture(scope="module")
+def calculate(browser):
+    page = browser.new_page()
+    page.set_content(f"<script>book = {{}}</script>{form('en')}")
+    for script in ("three_models.js", "calculator.js"):
+        page.add_script_tag(path=ROOT / "book" / "_static" / script)
+    yield lambda values: page.evaluate(FILL, values)
+    page.close()
+
+
+def numbers_in(text):
+    return [float(number.replace(",", "")) for number in re.findall(r"(?<!p9)(?<!p)\d[\d,.]*", text)]
+
+
+def lognormal(median_ms, p99_ms):
+    shape = np.log(p99_ms / median_ms) / stats.norm.ppf(0.99)
+    return stats.lognorm(shape, scale=median_ms / 1000) if shape else median_ms / 1000
+
+
+@pytest.mark.parametrize("seed", range(12))
+def test_the_three_answers_are_within_one_percent_of_the_scipy_models(calculate, seed):
+    choose = random.Random(seed)
+    names = [f"r{number}" for number in range(choose.randint(2, 7))]
+    quorum, waits = choose.randint(len(names) // 2, len(names)), seed % 2 == 0
+    up = [choose.choice([80, 95, 99, 99.9]) for _ in names]
+    trips = [choose.choice([0.5, 2, 30, 150]) for _ in names[1:]]
+    tails = [trip * choose.choice([1, 1.5, 4]) for trip in trips]
+    disk, disk_tail = choose.choice([(2, 2), (2, 8), (0.5, 20), (10, 12)])
+    typed = {"replicas": [len(names)], "quorum": [quorum], "up": up, "trips": trips, "trips-p99": tails}
+    typed |= {"disk": [disk], "disk-p99": [disk_tail]}
+    shown = calculate({name: ", ".join(map(str, values)) for name, values in typed.items()} | {"waits": waits})
+
+    outwards = {("r0", name): lognormal(*trip) for name, *trip in zip(names[1:], trips, tails, strict=True)}
+    system = Deployment(
+        names,
+        {name: Failures.from_availability(percent / 100) for name, percent in zip(names, up, strict=True)},
+        delays={("", ""): 0, **outwards, **{link[::-1]: 0 for link in outwards}},
+        disks={"": lognormal(disk, disk_tail)},
+        write=at_least(quorum, names),
+        read=at_least(len(names), names),
+    )
+    minutes = system.downtime().minutes_per_year
+    down = minutes / (365.25 * 24 * 60)
+    latency = (system.etcd_latency if waits else system.raft_latency)("client", "r0")
+
+    percent, downtime = numbers_in(shown["availability"])
+    unit = next(seconds for name, seconds in SECONDS.items() if name in shown["availability"])
+    assert 1 - numbers_in(shown["probability"])[0] == pytest.approx(down, rel=0.01)
+    assert 1 - percent / 100 == pytest.approx(down, rel=0.01)
+    assert downtime * unit == pytest.approx(60 * minutes, rel=0.01)
+    assert numbers_in(shown["latency"]) == pytest.approx(1000 * latency.quantile([0.5, 0.99]), rel=0.01)
+
+
+@pytest.mark.parametrize(
+    ("field", "text", "message"),
+    [
+        ("replicas", "", "from 1 to 25"),
+        ("replicas", "2.5", "whole number"),
+        ("replicas", "1000000", "from 1 to 25"),
+        ("quorum", "4", "from 1 to 3"),
+        ("up", "0.999", "percentage"),
+        ("up", "99,9", "with a point"),
+        ("up", "99 99", "a list of 3"),
+        ("trips", "-1", "“-1” isn't a number"),
+        ("trips", "1,000", "without a comma"),
+        ("trips-p99", "0.5", "at least its median"),
+        ("disk", "2 s", "“s” isn't a number"),
+        ("disk", "<b>2</b>", "“<b>2</b>” isn't a number"),
+    ],
+)
+def test_bad_input_gets_a_message_beside_its_field_and_no_answer(calculate, field, text, message):
+    shown = calculate({field: text})
+    assert [*shown["errors"]] == [field]
+    assert message in shown["errors"][field]
+    assert "Correct the marked field" in shown["availability" if field == "up" else "latency"]
+
+
+def test_numbers_read_the_same_however_people_type_them(calculate):
+    typed = {"up": " 99.9 % ", "trips": "1,30,30,60", "trips-p99": "3\uff0c45 ms; 45  80", "disk": "\uff12ms"}
+    clean = {"up": "99.9", "trips": "1, 30, 30, 60", "trips-p99": "3, 45, 45, 80", "disk": "2"}
+    shown = calculate({"replicas": "5"} | typed)
+    assert (shown, shown["errors"]) == (calculate({"replicas": "5"} | clean), {})
+
+
+def test_both_editions_have_the_same_words_and_messages():
+    english, chinese = tomllib.loads((ROOT / "book/_ext/calculator.toml").read_text(encoding="utf-8")).values()
+    assert (english.keys(), english["messages"].keys()) == (chinese.keys(), chinese["messages"].keys())
