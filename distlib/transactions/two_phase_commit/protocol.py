@@ -182,7 +182,7 @@ class Bank(Node):
         return self, self.ask_all()
 
     def ask_all(self):
-        return tuple(effect for transfer in self.in_doubt() for effect in self.ask(transfer))
+        return tuple(each for transfer in self.in_doubt() for each in self.ask(transfer))
 
     def in_doubt(self):
         return [transfer for transfer, entry in self.log.items() if entry.state == IN_DOUBT]

@@ -36,3 +36,8 @@ def test_later_claims_follow_the_numbers_in_a_bet():
     marks = edit(CHAPTER, "bank_count = 5", "bank_count = 2").marks
     assert marks
     assert "✗" not in marks
+
+
+def test_a_timer_that_is_not_cancelled_overwrites_a_commit():
+    outcome = edit(CHAPTER, "(CancelTimer(transfer), Save(log), *tell)", "(Save(log), *tell)", following=4)
+    assert '✗ "all or nothing" fails' in outcome.text

@@ -22,6 +22,7 @@ class DefeatistCoordinator(tpc.Coordinator):
 
 
 CONTROLS = {
+    # This claim follows the listings, and must notice the removal of each starred rule.
     "atomicity": [
         Swap("Coordinator", two_phase_commit.HastyCoordinator, breaks="all or nothing"),
         Swap("Coordinator", two_phase_commit.ThriftyCoordinator, breaks="all or nothing"),
@@ -33,6 +34,17 @@ CONTROLS = {
         Swap("Bank", two_phase_commit.HastyBank, breaks="all or nothing"),
         Swap("Bank", two_phase_commit.ImpatientBank, breaks="all or nothing"),
         Swap("Bank", two_phase_commit.CarelessBank, breaks="all or nothing"),
+        Patch(tpc.Coordinator.on_vote, 'answer == "no"', "False", breaks="all or nothing"),
+        Patch(tpc.Coordinator.decide, "Save(log), ", "", breaks="all or nothing"),
+        Patch(tpc.Coordinator.on_start, "replace(self, log=saved)", "self", breaks="all or nothing"),
+        Patch(tpc.Coordinator.decide, "log=log, ", "", breaks="all or nothing"),
+        Patch(tpc.Coordinator.on_ask, "transfer in self.log", "False", breaks="all or nothing"),
+        Patch(tpc.Bank.on_prepare, "transfer in self.log", "False", breaks="all or nothing"),
+        Patch(tpc.Bank.on_prepare, "Save(log), ", "", breaks="all or nothing"),
+        Patch(tpc.Bank.on_start, "saved or ", "", breaks="all or nothing"),
+        Patch(tpc.Bank.ask, " SetTimer(transfer, self.timeout)", "", breaks="all unlocked"),
+        Patch(tpc.Bank.settle, " Save(log)", "", breaks="all or nothing"),
+        Patch(tpc.Bank.on_ask, "(*effects, ", "(*effects[:1], ", breaks="all or nothing"),
     ],
     "five-banks": [
         Patch(tpc.Bank.on_prepare, "self.in_doubt()", "False", breaks="no overdraft"),
@@ -46,7 +58,11 @@ CONTROLS = {
     "forgetting": [
         Edit("if not needed <= acks:", "if len(needed - acks) > 1:", breaks="commits are safe"),
         Edit("starts=starts + 1", "starts=1", breaks="IDs are new"),
-        Edit(" or transfer in self.missing:", ":", breaks="commits are safe"),
+        Edit(
+            " or transfer in self.missing:\n            return super()",
+            ":\n            return super()",
+            breaks="commits are safe",
+        ),
         Edit("*requests, *resends", "*requests", breaks="all forgotten"),
         Edit("*tell, resend", "*tell", breaks="all forgotten"),
         Without("AcknowledgingBank.on_decision: save", breaks="commits are safe"),
