@@ -45,3 +45,8 @@ def test_splitting_the_deposits_brings_back_the_lost_update():
 def test_a_split_audit_sees_half_of_a_transfer():
     steps, _ = run_under_locking("r1(x) c1 w2(x=90) w2(y=110) c2 r3(y) c3")
     assert sum(int(step.split()[-1]) for step in steps if "→" in step) == 210
+
+
+def test_a_downgraded_lock_allows_a_non_repeatable_read():
+    outcome = edit(CHAPTER, "if locks.get(request.key) != EXCLUSIVE:", "if True:", following=4)
+    assert outcome.marks.startswith("✓✗")

@@ -33,6 +33,7 @@ class NotStrict(iso.WoundWait):
 CONTROLS = {
     "wound-wait": [
         Swap("WoundWait", isolation.Locking, breaks="all commit"),
+        Patch(iso.WoundWait.victim, " if self.older(requester, blocker) else None", "", breaks="all commit"),
     ],
     "wait-die": [
         Swap("WaitDie", isolation.Locking, breaks="all commit"),
@@ -46,6 +47,13 @@ CONTROLS = {
         Patch(iso.Locking.on_message, "Read | Write", "Read", breaks="serializable"),
         Patch(iso.Locking.blockers, "(mode, *modes)", "modes", breaks="serializable"),
         Patch(iso.Locking.blockers, "(mode, *modes)", "(mode,)", breaks="serializable"),
+        Patch(iso.Locking.grant, "locks=locks, ", "", breaks="serializable"),
+        Patch(
+            iso.Database.on_commit,
+            "Save(log), Send(client, Committed())",
+            "Send(client, Committed()),",
+            breaks="durable",
+        ),
         Swap("WoundWait", NotStrict, breaks="serializable"),
         Swap("WoundWait", isolation.Forgiving, breaks="serializable"),
         Swap("WoundWait", isolation.EarlyAcknowledgement, breaks="durable"),
