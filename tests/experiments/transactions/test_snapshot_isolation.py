@@ -15,3 +15,8 @@ def test_both_machines_always_pay_if_the_sum_covers_both_withdrawals():
 
 def test_no_machine_pays_more_than_the_sum():
     assert "both pay in 0 of 70" in edit(CHAPTER, "amount=150", "amount=250").text
+
+
+def test_a_deposit_vanishes_if_writes_are_not_validated():
+    outcome = edit(CHAPTER, "self.written_since(session).isdisjoint(session.writes)", "True", following=2)
+    assert outcome.marks.startswith("✓✗")

@@ -15,6 +15,7 @@ CONTROLS = {
         Swap("Optimistic", isolation.WritesOnly, breaks="serializable"),
     ],
     "occ-read-skew": [
+        Patch(iso.Optimistic.validate, "session.reads", "()", breaks="serializable"),
         Swap("Optimistic", isolation.WritesOnly, breaks="serializable"),
     ],
     "snapshot-read-skew": [
