@@ -60,7 +60,7 @@ class Decision(Message):
 
 @dataclass(frozen=True)
 class Coordinator(Node):
-    """The initial coordinator, which runs the three phases. It waits for every participant and never aborts."""
+    """The initial coordinator, which waits for every participant and never aborts."""
 
     banks: tuple[str, ...]
     replies: Map = Map()  # the latest state reported by each participant
@@ -101,7 +101,8 @@ class Bank(Node):
     def on_prepare(self, coordinator):
         if self.state != IDLE:
             return self, ()
-        return self.become(YES, Send(coordinator, Tell(YES)), SetTimer("silence", self.timeout))
+        vote = Send(coordinator, Tell(YES))
+        return self.become(YES, vote, SetTimer("silence", self.timeout))
 
     def on_all_said_yes(self, leader):
         if self.state in FINAL or self.was_down:
@@ -109,7 +110,9 @@ class Bank(Node):
         return self.become(READY, Send(leader, Tell(READY)))
 
     def on_decision(self, leader, state):
-        return (self, ()) if self.state in FINAL else self.become(state, CancelTimer("silence"))
+        if self.state in FINAL:
+            return self, ()
+        return self.become(state, CancelTimer("silence"))
 
     def on_timer(self, silence):
         if self.replies is None:
@@ -129,7 +132,9 @@ class Bank(Node):
         return self, (Send(bank, Tell(self.state)),)
 
     def on_tell(self, bank, state):
-        return (self, ()) if self.state in FINAL else (replace(self, replies=self.replies | {bank: state}), ())
+        if self.state in FINAL:
+            return self, ()
+        return replace(self, replies=self.replies | {bank: state}), ()
 
     def decide(self):
         known = {self.state, *self.replies.values()}
@@ -140,7 +145,7 @@ class Bank(Node):
         return self.end(ABORTED)
 
     def precommit(self):
-        """Send a pre-commit to the other participants and wait for their acknowledgements."""
+        """Send the other participants a pre-commit, and wait for acknowledgements."""
         node, effects = self.to_others(AllSaidYes())
         return replace(node, state=READY), (Save(READY), *effects)
 
@@ -153,7 +158,8 @@ class Bank(Node):
     def to_others(self, message):
         messages = [Send(other, message) for other in self.others]
         seconds = ANSWER_SECONDS if self.answer_seconds is None else self.answer_seconds
-        return replace(self, replies=Map()), (*messages, SetTimer("silence", (seconds, seconds)))
+        timer = SetTimer("silence", (seconds, seconds))
+        return replace(self, replies=Map()), (*messages, timer)
 
     def become(self, state, *then):
         return replace(self, state=state), (Save(state), *then)

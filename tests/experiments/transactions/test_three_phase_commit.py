@@ -33,3 +33,8 @@ def test_the_lab_runs_the_statement_that_the_chapter_recommends():
     sources, _ = cells_of("transactions/lab_postgres")
     (run,) = re.findall(r'DECIDE = """(.*?)"""', "\n".join(sources), re.DOTALL)
     assert re.sub("--.*", "", recommended).split() == (run % (17, "'commit'")).split()
+
+
+def test_a_participant_that_answers_after_a_restart_fails_the_check():
+    guard = "if self.was_down and self.state not in FINAL:"
+    assert '✗ "no misleading answer" fails' in edit(CHAPTER, guard, "if False:", following=5).text

@@ -32,6 +32,19 @@ ABORTS_WITHOUT_AN_ACKNOWLEDGEMENT = Edit(
 KEEPS_THE_VOTES = Edit('replies=Map(), phase="pre-commit"', 'phase="pre-commit"', breaks="no misleading answer")
 
 CONTROLS = {
+    # These two claims follow the listings, and must notice the removal of each starred rule.
+    "one-crash": [
+        Patch(tp.Bank.become, "Save(state), *then", "*then,", breaks="unanimous"),
+        COMMITS_WITHOUT_A_VOTE,
+        KEEPS_THE_VOTES,
+        ABORTS_WITHOUT_AN_ACKNOWLEDGEMENT,
+        Patch(tp.Bank.ask, "to_others(Ask())", "end(ABORTED)", breaks="no misleading answer"),
+        Patch(tp.Bank.decide, "precommit()", "end(COMMITTED)", breaks="no misleading answer"),
+        Patch(tp.Bank.on_ask, "self.was_down", "False", breaks="no misleading answer"),
+        Patch(tp.Bank.on_timer, "self.was_down", "False", breaks="no misleading answer"),
+        Edit("if saved:  # rule 11", "if False:  #", breaks="no misleading answer"),
+    ],
+    "refusal": [Edit('if state == "aborted":', "if False:", breaks="unanimous")],
     "finished": [COMMITS_WITHOUT_A_VOTE, ABORTS_WITHOUT_AN_ACKNOWLEDGEMENT, KEEPS_THE_VOTES],
     "bounded-delays": [
         Patch(tp.Bank.decide, "known == {READY}", MOST_ARE_READY, breaks="no misleading answer"),
