@@ -17,7 +17,8 @@ class DirectShop(Shop):
         if order in self.orders:
             return self, (taken,)
         node = replace(self, orders=self.orders | {order})
-        return node, (Save((node.orders, node.outbox)), Send("warehouse", Deliver(order)), taken)
+        notify = Send("warehouse", Deliver(order))
+        return node, (Save((node.orders, node.outbox)), notify, taken)
 
 
 class HastyShop(DirectShop):

@@ -28,3 +28,12 @@ def test_slow_acknowledgements_alone_cause_extra_parcels():
     _, extra, _ = outcome["counts"]["retransmission"]
     assert extra > 25
     assert outcome["counts"]["outbox"] == (0, 0, 0)
+
+
+def test_an_undo_that_never_finishes_reaches_the_check_and_the_table_below_it():
+    outcome = edit(CHAPTER, 'return self._append(LogRecord("end", transaction))', "return self", following=3)
+    assert '✗ "recovery finishes" may never happen' in outcome.text
+
+
+def test_a_shop_that_never_sends_reaches_the_check_without_a_counterexample_to_draw():
+    assert '✗ "shipped"' in edit(CHAPTER, "in sorted(self.outbox)", "in ()", following=4).text
