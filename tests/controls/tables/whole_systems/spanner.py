@@ -27,7 +27,15 @@ CONTROLS = {
         Edit("node.replicate(node.lock)", "node.replicate(replace(node.lock, value=None))", breaks="replicated"),
         Edit("max(stamps), self.lock.value)", "max(stamps), None)", breaks="replicated"),
     ],
+    # This claim follows the finished protocol, and must notice the removal of each starred rule.
     "stress": [
+        Edit("count != (1 + len(self.followers)) // 2 + 1", "count != 1", breaks="replicated"),
+        Edit("self.last + TICK", "TICK", breaks="increasing"),
+        Edit("max(stamps)", "min(stamps)", breaks="in real time"),
+        Edit("if earliest > timestamp:", "if True:", breaks="in real time"),
+        Edit("Read(latest)", "Read(earliest)", breaks="in real time"),
+        Edit("not self.lock or timestamp < self.lock.timestamp", "True", breaks="increasing"),
+        Edit("replace(node, last=max(self.last, timestamp))", "node", breaks="increasing"),
         # Half of an even group counts as a majority.
         Edit("(1 + len(self.followers)) // 2 + 1", "len(self.followers) // 2 + 1", breaks="replicated"),
         # A coordinator that has seen one vote of no aborts every later transaction.
