@@ -57,3 +57,10 @@ def hours_with_late_commits(seed, snapshots=24, period=6.5, delay=1.5, mttf=36):
 def test_the_estimate_for_a_slow_machine_agrees_with_a_simulation():
     estimate = edit(CHAPTER, "marker_hours = ", "marker_hours = ")["marker_hours"]
     assert abs(mean(map(hours_with_late_commits, range(4000))) - estimate) < 0.02
+
+
+def test_a_branch_that_does_not_record_its_channels_fails_the_check():
+    recording = (
+        "if sender in self.awaiting_marker:\n            node = replace(node, in_flight=self.in_flight + amount)"
+    )
+    assert '"adds up" fails' in edit(CHAPTER, recording, "").text

@@ -31,6 +31,8 @@ CONTROLS = {
         Patch(Branch.on_money, "if sender in", "if", breaks="adds up"),
         Patch(Branch.on_marker, "node.awaiting_marker - {sender}", "frozenset()", breaks="adds up"),
         Without("Branch.on_marker: send marker", breaks="complete"),
+        Patch(Branch.record_state, "self.recorded is not None", "False", breaks="recorded once"),
+        Patch(Branch.on_marker, "self.record_state()", "self, ()", breaks="complete"),
     ],
     "five-branches": [
         Patch(Branch.record_state, "self.recorded is not None", "False", breaks="recorded once"),
