@@ -31,7 +31,8 @@ class PoliteMonitor(Monitor):
     def on_timer(self, silence):
         if self.told:
             return super().on_timer(silence)
-        return replace(self, told=True), (Send("a", Stop()), SetTimer("silence", self.timeout))
+        node = replace(self, told=True)
+        return node, (Send("a", Stop()), SetTimer("silence", self.timeout))
 
 
 class StoppingDatabase(AsynchronousDatabase):

@@ -134,7 +134,8 @@ class Monitor(Node):
         return self, (SetTimer("silence", self.timeout),)
 
     def on_timer(self, silence):
-        return replace(self, decided=True), (Send("b", Lead()), SetTimer("silence", self.timeout))
+        node = replace(self, decided=True)
+        return node, (Send("b", Lead()), SetTimer("silence", self.timeout))
 
     def label(self):
         return ("promoted b", "wait") if self.decided else ""

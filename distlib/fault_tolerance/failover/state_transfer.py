@@ -239,8 +239,8 @@ class _NewStandby(Node[Message, tuple[_Log, bool]]):
         if not self.promoted:
             return self, ()
         record = _Record(client, entry)
-        node = self if record in self.log else replace(self, log=_appended(self.log, record))
-        return node._save(Send(client, Written(entry)))
+        log = self.log if record in self.log else _appended(self.log, record)
+        return replace(self, log=log)._save(Send(client, Written(entry)))
 
     def label(self) -> str:
         return "promoted" if self.promoted else f"has {' '.join(map(str, self.log)) or 'nothing'}"

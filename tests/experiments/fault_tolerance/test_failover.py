@@ -32,3 +32,10 @@ def test_the_claims_follow_the_numbers_of_the_bet():
 def test_an_experiment_that_could_not_finish_its_first_run_says_what_to_change():
     with pytest.raises(ValueError, match="Reduce `rate`"):
         experiment(CHAPTER, rate=2000, duration=43)
+
+
+def test_a_standby_without_its_fence_fails_the_check():
+    fence = (
+        "if self.role != STANDBY:\n            return self, ()  # once promoted, fence the old primary by ignoring it"
+    )
+    assert '"nothing lost" fails' in edit(CHAPTER, fence, "").text
