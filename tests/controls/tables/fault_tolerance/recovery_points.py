@@ -14,6 +14,8 @@ CONTROLS = {
             'Send("billing", Seats(log)), self._write(log)',
             breaks="no orphan",
         ),
+        Patch(PessimisticLogger.on_start, "saved or ()", "()", breaks="no orphan"),
+        Patch(PessimisticLogger.on_book, "client in self.log", "False", breaks="one seat each"),
     ],
     "five-clients": [
         Patch(PessimisticLogger.on_book, "in self.log", "in self.log or len(self.log) == 5", breaks="serves again"),
