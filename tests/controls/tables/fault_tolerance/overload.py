@@ -5,6 +5,7 @@ from tests.controls.mistakes import Edit, Without
 CONTROLS = {
     "burst": [
         Edit("len(queue) > self.limit", "len(self.queue) > self.limit", breaks="bounded"),
+        Edit("if len(queue) > self.limit:", "if False:", breaks="bounded"),
         Edit("if tokens < 0:", "if self.tokens < 0:", breaks="within budget"),
         Without("SheddingServer.on_timer: set timer", breaks="drained"),
         Edit("(reply, *start)", "start", breaks="serves again"),
