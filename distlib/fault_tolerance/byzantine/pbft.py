@@ -173,8 +173,8 @@ class Client(Node[Message, None]):
 def new_view(reports: Iterable[Mapping[int, tuple[int, str]]]) -> dict[int, str]:
     """Return the request that a new primary must propose for each sequence number.
 
-    Each report lists one replica's prepared certificates, as ``{number: (view, request)}``. The certificate from the
-    highest view wins, and a gap is filled with a no-op.
+    Each report lists one replica's prepared certificates, as ``{number: (view, request)}``.
+    The certificate from the highest view wins, and a gap is filled with a no-op.
 
     >>> new_view([{1: (0, "ann")}, {1: (1, "bob"), 3: (1, "eve")}, {}])
     {1: 'bob', 2: 'no-op', 3: 'eve'}
@@ -183,7 +183,8 @@ def new_view(reports: Iterable[Mapping[int, tuple[int, str]]]) -> dict[int, str]
     for report in reports:
         for number, certificate in report.items():
             latest[number] = max(certificate, latest.get(number, certificate))
-    return {number: latest.get(number, (0, NO_OP))[1] for number in range(1, max(latest, default=0) + 1)}
+    numbers = range(1, max(latest, default=0) + 1)
+    return {number: latest.get(number, (0, NO_OP))[1] for number in numbers}
 
 
 def same_order(world: World) -> bool:

@@ -6,7 +6,7 @@ from distlib import Link, Network, Partition, simulate
 from distlib.fault_tolerance.byzantine.pbft import Commit, Reply, Request
 from distlib.mathematics.latency import Constant
 from distlib.node import Map
-from tests.experiments.editing import edit, experiment
+from tests.experiments.editing import cells_of, edit, experiment, run_edited
 
 CHAPTER = "fault_tolerance/byzantine"
 
@@ -74,3 +74,11 @@ def test_a_replica_ignores_messages_that_their_sender_has_no_business_sending(pb
     replica, in_view = pbft["service"](tuple("abcd"), ("ann",))["a"], pbft["InView"]
     strays = [("d", Reply(7)), ("d", Request()), ("d", in_view(0, Request())), ("ann", in_view(0, Commit(1, "ann")))]
     assert [replica.on_message(*stray) for stray in strays] == [(replica, ())] * len(strays)
+
+
+def test_a_follower_that_accepts_two_requests_for_a_number_fails_the_check():
+    check = 'claim("one view of PBFT is safe with a lying primary"'
+    sources, _ = cells_of(CHAPTER)
+    last = next(number for number, source in enumerate(sources) if check in source)
+    sources = [source.replace(" or number in self.accepted:", ":") for source in sources[: last + 1]]
+    assert run_edited(sources, last).marks == "✗"
