@@ -10,6 +10,7 @@ CONTROLS = {
     ],
     "watermarks": [
         Swap("WindowCounter", "MaxWatermarkCounter", breaks="nothing dropped"),
+        Patch(WindowCounter.watermark, "min(", "max(", breaks="nothing dropped"),
     ],
     "five-phones": [
         Edit("return saved or self, (TICK,)", "return self, (TICK,)", breaks="counts are saved"),
