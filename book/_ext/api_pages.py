@@ -17,6 +17,7 @@ from collections.abc import Iterator, Mapping
 from enum import Enum
 from functools import cache
 from importlib import import_module
+from itertools import pairwise
 from pkgutil import resolve_name
 from typing import Any, Final
 
@@ -37,6 +38,8 @@ MODULES_WITH_ANSWERS: Final = ("exercises", "reasons")
 """Docstrings from a chapter's modules whose names end like this state what the reader is asked to find."""
 WITHHELD: Final = "Not described here, because that would give away an answer in the chapter."
 LONGEST_DEFAULT: Final = 24
+MOST_LINES_BEFORE_EXAMPLE: Final = 40
+"""An example follows the parameters and results, unless they take more lines than this, which is about a screen."""
 
 
 class Api(SphinxDirective):
@@ -225,6 +228,15 @@ def _short_default(default: object) -> object:
     return _Verbatim(text if len(text) <= LONGEST_DEFAULT and not text.startswith("<") else "...")
 
 
+def move_example_up(app: Sphinx, what: str, name: str, value: Any, options: Any, lines: list[str]) -> None:
+    """Put a long docstring's examples before its other sections."""
+    starts = [number for number, line in enumerate(lines[:-1]) if line and lines[number + 1] == "-" * len(line)]
+    for start, end in pairwise([*starts, len(lines)]):
+        if lines[start] == "Examples" and start - starts[0] > MOST_LINES_BEFORE_EXAMPLE:
+            lines[starts[0] : end] = [*lines[start:end], "", *lines[starts[0] : start]]
+            return
+
+
 def skip_tuple_fields(app: Sphinx, what: str, name: str, value: Any, skip: bool, options: Any) -> bool | None:
     """Skip the fields of a named tuple, whose generated docstrings say only "Alias for field number 0"."""
     return True if type(value).__name__ == "_tuplegetter" else None
@@ -262,6 +274,7 @@ def setup(app: Sphinx) -> dict[str, Any]:
     app.add_directive("api", Api)
     app.add_directive("api-commands", ApiCommands)
     app.connect("autodoc-process-signature", shorten_signature)
+    app.connect("autodoc-process-docstring", move_example_up, priority=400)  # before napoleon reads the sections
     app.connect("autodoc-skip-member", skip_tuple_fields)
     app.connect("missing-reference", resolve_reference)
     return {"version": "1", "parallel_read_safe": True, "parallel_write_safe": True}

@@ -19,6 +19,7 @@ class Words(NamedTuple):
     some_names: str
     imports: str
     other_code: str
+    formatting: str
     output: str
     solution: str
     answer: str
@@ -34,6 +35,7 @@ WORDS = {
         some_names="Show the code of {names} and {others} more",
         imports="Show the imports",
         other_code="Show the code",
+        formatting="Formatting",
         output="Show the output",
         solution="Show our solution",
         answer="Show the answer",
@@ -47,6 +49,7 @@ WORDS = {
         some_names="展开 {names} 等 {total} 个定义",
         imports="展开导入语句",
         other_code="展开代码",
+        formatting="表格格式",
         output="展开输出",
         solution="展开参考答案",
         answer="展开答案",

@@ -20,6 +20,8 @@ REPLACEMENTS = {
     '(<div class="highlight ds-source"[^>]*?) role="region"': r'\1 role="group"',
     # The glossary names each term in both languages (WCAG 3.1.2).
     '(<dt id="term-[^"]*")(>.*?</dt><dt id="term-[^"]*")>': r'\1 lang="en"\2 lang="zh-CN">',
+    # By this ID, the theme would mark the current section, but miss it after a jump. `place.js` does that job.
+    ' id="pst-page-toc-nav"': "",
     # The sidebar sets a chapter's number apart, as a heading does.
     r'(<li class="toctree-l1[^>]*><a [^>]*>)(\d+ )': r'\1<span class="section-number">\2</span>',
 }

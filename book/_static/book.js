@@ -5,7 +5,10 @@
 const book = {
   page: DOCUMENTATION_OPTIONS.pagename.replace(/^chapters\//, ""), // such as "transactions/two_phase_commit"
   /* Return the page's title, without the chapter's number. */
-  title: () => [...document.querySelector("article h1").childNodes].find((node) => node instanceof Text).data.trim(),
+  title: () => {
+    const parts = [...document.querySelector("article h1").childNodes].filter((node) => !node.matches?.(".section-number, .headerlink"));
+    return parts.map((node) => node.textContent).join("").trim();
+  },
 };
 
 /* On a slow link, a bet can appear before its script. Remember the button that the reader presses, for bet.js to press
@@ -72,14 +75,14 @@ const makeFormulasReachable = async () => {
 window.addEventListener("load", makeFormulasReachable);
 window.addEventListener("resize", makeFormulasReachable);
 document.addEventListener("toggle", makeFormulasReachable, { capture: true }); // a solution has been unfolded
-document.addEventListener("opened", makeFormulasReachable); // a bet's result has been revealed
+document.addEventListener("opened", makeFormulasReachable); // a bet's result or an optional section has been revealed
 
 /* Give each line of a listing its own element, so that a long line can wrap with a hanging indent. A shortened caption
- * counts as part of one line, and a listing's hidden decorator as part of the next. */
+ * counts as part of one line, and hidden lines, which have their own newlines, as part of the next. */
 book.splitLines = (listing) => {
   if (listing.querySelector(".line")) return;
   const indent = (html) => html.replace(/<[^>]*>/g, "").search(/[^ ]|$/);
-  const line = (html) => `<span class="line" style="--indent: ${indent(html)}ch">${html}\n</span>`;
+  const line = (html) => `<span class="line" style="--indent: ${indent(html)}ch">${html}${html.endsWith("\n</i>") ? "" : "\n"}</span>`;
   listing.innerHTML = listing.innerHTML.replace(/\n$/, "").split(/\n(?![^<]*<\/i>)/).map(line).join("");
 };
 

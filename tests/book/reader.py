@@ -21,14 +21,16 @@ FOREIGN = re.compile(r"^(?!file:|data:|blob:|http://127\.0\.0\.1[:/])")
 
 OPEN = """async () => {
   for (const part of document.querySelectorAll(".bet-result")) part.hidden = false;
+  for (const button of document.querySelectorAll(".is-closed > .optional-toggle")) button.click();
   document.dispatchEvent(new Event("opened"));
   await window.MathJax?.startup?.promise; // the page has waited for it, too, and has made reachable what is wide
 }"""
 SKIP_BETS = """addEventListener("DOMContentLoaded", () => {
   for (const part of document.querySelectorAll(".bet-result")) part.hidden = false;
+  for (const button of document.querySelectorAll(".is-closed > .optional-toggle")) button.click();
   document.dispatchEvent(new Event("opened"));
 })"""
-"""An init script that reveals the rest of a chapter, for tests that aren't about its bet."""
+"""An init script that reveals the rest of a chapter, for tests that aren't about its bet or its optional sections."""
 
 
 class Reader:
@@ -58,7 +60,7 @@ class Reader:
             self.complaints.append(text)
 
     def open(self, page: str, *, whole: bool = True) -> Page:
-        """Open a page and wait for its formulas to render. With `whole`, also reveal results hidden behind bets."""
+        """Open a page and wait for its formulas to render. With `whole`, also open bets and optional sections."""
         self.page.goto(f"{self.origin}/{page}", wait_until="load")
         self.page.evaluate("() => window.MathJax?.startup?.promise")
         if whole:

@@ -13,7 +13,7 @@ from typing import NamedTuple
 
 import pytest
 import yaml
-from playwright.sync_api import Browser, Locator, Page
+from playwright.sync_api import Browser, Locator, Page, expect
 
 from tests.book.reader import COLLISIONS, Reader
 from tests.repository import ROOT
@@ -127,7 +127,7 @@ def test_the_sidebar_shows_the_parts_and_their_chapters_and_nothing_else(sidebar
 
 def test_the_top_bar_keeps_its_icons_in_one_row_at_the_top_of_the_window(chapter: Page, width: int) -> None:
     bar = chapter.locator(".bd-header-article")
-    assert seen(bar) == "中文"
+    assert seen(bar.locator(".header-article-items__end")) == "中文"
     icons = bar.locator(".fa-solid:visible, .fas:visible")
     masks = icons.evaluate_all("icons => icons.map(icon => getComputedStyle(icon, '::before').maskImage)")
     assert len(set(masks) - {"none"}) == (5 if width == PHONE_WIDTH else 4)  # A phone has one for the page's contents.
@@ -135,6 +135,30 @@ def test_the_top_bar_keeps_its_icons_in_one_row_at_the_top_of_the_window(chapter
     assert_laid_out(controls, SMALLEST_TARGET)
     chapter.locator("article h2").last.scroll_into_view_if_needed()
     assert all(0 <= control.top < control.bottom <= 60 for control in boxes(controls))
+
+
+def test_the_top_bar_and_the_contents_follow_a_jump_to_any_section(chapter: Page, width: int) -> None:
+    assert seen(chapter.locator(".place-chapter")) == written(chapter.locator("article h1")).removesuffix("#")
+    for anchor in ("three-lines-to-remember", "the-write-back", "exercises"):
+        section = chapter.locator(f"#{anchor}")
+        section.evaluate("section => scrollBy({ top: section.getBoundingClientRect().top + 50, behavior: 'instant' })")
+        heading = written(section.locator("h2, h3").first).removesuffix("#")
+        expect(chapter.locator(".place-section")).to_have_text(heading)
+        assert box(chapter.locator(".place")).width >= 150
+        if width == DESK_WIDTH:
+            mark = chapter.locator(".toc-entry > [aria-current]")
+            assert written(mark) == heading
+            assert 0 <= box(mark).top < box(mark).bottom <= HEIGHT
+
+
+def test_a_written_and_a_computed_table_look_alike(chapter: Page) -> None:
+    look = """table => [table.querySelector("thead th"), table.querySelector("tbody tr > :first-child")].map((cell) => {
+      const { font, padding, borderBottom } = getComputedStyle(cell);
+      return [font, padding, borderBottom];
+    })"""
+    tables = (chapter.locator(f"{kind}:has(thead th:first-child)").first for kind in (".table", ".ds-results table"))
+    written_look, computed_look = (table.evaluate(look) for table in tables)
+    assert written_look == computed_look
 
 
 def test_the_covers_first_screen_has_the_title_a_way_in_and_the_game(reader: Reader, width: int) -> None:

@@ -1,5 +1,7 @@
 """A page folds what a reader can skip, says what each fold holds, and keeps all the code."""
 
+import ast
+import json
 import re
 from copy import copy
 
@@ -10,6 +12,7 @@ from nbformat.v4 import new_code_cell, new_markdown_cell, new_notebook, new_outp
 from playwright.sync_api import expect
 from sphinx.cmd.build import build_main
 
+from book._ext.elisions import SPACE, as_shown, elisions
 from book._ext.fold_labels import WORDS, label_of_row
 from tests.book.reader import barriers_in_either_theme
 from tests.repository import ROOT
@@ -19,6 +22,14 @@ FIGURE = '<figure class="ds-figure"><figcaption>Both write <code>x</code> &amp; 
 LISTING = '<div class="highlight ds-source"><pre>def on_ask(self): ...</pre></div>'
 EDITABLE = 'from bank import Bank\n\n@listing(Bank, "abcd")\nclass Bank:\n    pass\n\n@listing(f, "efgh")\ndef f(): ...'
 DRAWING = 'found = explore(nodes)\nspacetime(found, "Both write `x` "\n          "& one is lost.", names=["a"])'
+ROWS = "rows = [(1, 2)]\n"
+TABLES = [
+    f'columns = {{"甲": "", "b": "{{:.0%}}"}}\n{ROWS}\ntable(rows, columns,\n      "Sums.")',
+    'table([("甲", n < 2)\n       for n in (1, 2)],\n      ["a", "b"], caption="Sums.")',
+    'table(rows, ["a", "b"], "Sums.")',
+    f'headings = ["a", "b"]\n{ROWS}table(rows, headings, "Sums.")',
+    "print(headings)",
+]
 
 
 def cell(code, *tags, html=None):
@@ -41,6 +52,7 @@ SECTIONS = {
         cell("def show(): ...\nshow()", "hide-input", html=FIGURE),
     ],
     "Captions": [cell(DRAWING, html=FIGURE), cell(DRAWING, "live", html=FIGURE)],
+    "Tables": [cell(code, html=FIGURE) for code in TABLES],
     "Listings": [
         cell("source(tpc.Bank.on_ask, tpc.Bank.settle)", html=LISTING),
         cell("source(tpc.Bank, left_out=leave_out(nodes))", html=LISTING),
@@ -101,8 +113,38 @@ def test_code_that_only_draws_is_a_link_below_its_figure(small):
 
 def test_a_caption_is_shortened_in_open_code_unless_the_code_is_always_editable(small):
     fixed, editable = small.select("#captions .cell")
-    assert [part.text for part in fixed.select(".short-caption")] == ['"Both write `x` "\n          "& one is lost."']
+    assert [part.text for part in fixed.select(".short-caption")] == [' "Both write `x` "\n          "& one is lost."']
     assert editable.select(".short-caption") == []
+
+
+def seen_code(listing):
+    listing = copy(listing)
+    for part in listing.select(".short-caption, .listing-mark"):
+        part.replace_with(part.get("data-shown", ""))
+    return listing.text.replace(SPACE, " ")
+
+
+def test_a_tables_formatting_is_folded_but_not_its_rows_or_a_name_that_another_cell_needs(small):
+    assert [seen_code(listing) for listing in small.select("#tables .cell_input pre:not(details *)")] == [
+        ROWS,
+        'table([("甲", n < 2)\n       for n in (1, 2)], …)\n',
+        f'headings = ["a", "b"]\n{ROWS}',
+        "print(headings)\n",
+    ]
+    assert labels(small, "tables") == ["Formatting", "Formatting", "Code", "Formatting"]
+
+
+def test_no_open_cell_of_the_book_shows_a_caption_on_a_line_of_its_own_or_a_tables_formats():
+    faults = []
+    for path in ROOT.glob("chapters/**/[!.]*.ipynb"):
+        for each in json.loads(path.read_bytes())["cells"]:
+            if {"hide-input", "hide-cell", "solution", "live"}.isdisjoint(each["metadata"].get("tags", ())):
+                output = "".join("".join(one.get("data", {}).get("text/html", "")) for one in each.get("outputs", ()))
+                code = "".join(each["source"])
+                shown = as_shown(code, elisions(code, output))
+                if re.search(r'(?m)^\s*(\w+=)?"?…', shown) or re.search(r'(?s)\btable\(.*"…"', shown):
+                    faults.append(f"{path.name}: {shown}")
+    assert faults == [], "end the cell with its call of `table`, and put no comment before a caption"
 
 
 def test_a_bare_source_call_becomes_a_title_but_one_that_computes_stays_open(small):
@@ -151,6 +193,22 @@ def test_open_code_shows_a_caption_only_once_it_is_edited(server, tab, page):
     drawing.locator(".cell_input pre").click()
     assert written in drawing.locator("textarea").input_value()
     assert drawing.locator(".live-code .line").count() == len(drawing.locator("textarea").input_value().splitlines())
+
+
+@pytest.mark.browser
+def test_a_tables_formatting_is_a_click_away_and_is_copied_and_edited_with_its_cell(server, tab, page):
+    tab.open(server, "chapters/commit_latency.html")
+    cell = page.locator(".cell:has(i.formatting):has(.fold-formatting)").first
+    listing, formatting = cell.locator(".cell_input pre").first, cell.locator("i.formatting").last
+    code = listing.text_content().strip()
+    assert formatting.bounding_box()["width"] == 0
+    selected = listing.evaluate("pre => { getSelection().selectAllChildren(pre); return getSelection().toString(); }")
+    assert ast.dump(ast.parse(selected)) == ast.dump(ast.parse(code))
+    cell.locator(".fold-formatting > summary").click()
+    expect(formatting).to_be_visible()
+    cell.locator(".kernel-edit").click()
+    expect(cell.locator("textarea")).to_have_value(code)
+    expect(cell.locator(".fold-formatting")).to_be_hidden()
 
 
 @pytest.mark.browser
