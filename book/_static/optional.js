@@ -6,7 +6,7 @@
 {
   const OPTIONAL = /^[\d.\s]*(Optional:|选读：)/;
   const END_OF_SENTENCE = /(?<!\b(?:e\.g|i\.e|vs|al))[.?!][”)]?(?=\s|$)|[。？！][”）]?/;
-  const CLOSED = ".optional > [hidden]";
+  const CLOSED = ".optional-section > [hidden]";
 
   /* Return a copy of a paragraph up to the end of its first sentence. */
   const firstSentence = (paragraph) => {
@@ -48,7 +48,7 @@
     const button = Object.assign(document.createElement("button"), { className: "optional-toggle" });
     const paragraph = section.querySelector("p:not(.cell *)");
     if (paragraph) lead.append(firstSentence(paragraph));
-    section.classList.add("optional");
+    section.classList.add("optional-section");
     heading.after(lead, button);
 
     const show = (isOpen) => {

@@ -4,7 +4,7 @@
   const READING_LINE = 160; // in pixels from the top of the window, just below where a link puts a heading
   const MARGIN = 80; // how much of the list stays in view on either side of its mark
   const article = document.querySelector("article");
-  const links = [...document.querySelectorAll(".toc-entry > a")];
+  const links = [...document.querySelectorAll(".bd-sidebar-secondary .toc-entry > a")];
   const targetOf = (link) => document.getElementById(decodeURIComponent(link.hash.slice(1)));
   const topOf = (link) => targetOf(link).getBoundingClientRect().top;
 

@@ -8,7 +8,7 @@ from tests.book.reader import DESK, barriers_in_either_theme
 pytestmark = [pytest.mark.browser, pytest.mark.parametrize("reader", [("http", "light", DESK)], indirect=True)]
 
 RAFT = "chapters/consistency/consensus.html"
-WITH_EDITOR = "section.optional:has(.tag_live)"
+WITH_EDITOR = "section.optional-section:has(.tag_live)"
 
 
 def after_the_bet(reader, address=RAFT):
@@ -20,7 +20,7 @@ def after_the_bet(reader, address=RAFT):
 @pytest.mark.parametrize(("address", "label"), [(RAFT, "Read this section"), (f"zh/{RAFT}", "展开本节")])
 def test_a_closed_section_shows_its_first_sentence_and_opens_from_the_keyboard(reader, address, label):
     page = after_the_bet(reader, address)
-    section = page.locator("section.optional").first
+    section = page.locator("section.optional-section").first
     lead, button, text = (section.locator(part).first for part in (".optional-lead", "button", "button ~ p"))
     sentence = lead.text_content()
     assert sentence.endswith((".", "?", "。", "？"))
@@ -30,6 +30,7 @@ def test_a_closed_section_shows_its_first_sentence_and_opens_from_the_keyboard(r
     button.press("Enter")
     expect(text).to_be_visible()
     expect(lead).to_be_hidden()
+    expect(text).to_have_css("font-size", page.locator("article").evaluate("main => getComputedStyle(main).fontSize"))
     page.reload()
     expect(text).to_be_visible()
     button.press("Space")
@@ -79,4 +80,4 @@ def test_a_readers_edit_is_not_hidden_in_a_new_tab(reader):
 def test_printing_opens_every_section(reader):
     page = after_the_bet(reader)
     page.pdf(page_ranges="1")
-    assert page.locator(".optional > [hidden]").count() == 0
+    assert page.locator(".optional-section > [hidden]").count() == 0
