@@ -1,7 +1,7 @@
 """The role ``chapter``: a link to a chapter, ``{chapter}`Two-phase commit <transactions/two_phase_commit>```.
 
 This extension also adds search keywords for each chapter: those in its notebook's metadata (see `tools/contents.py`),
-and the terms that the glossary attributes to it.
+the terms that the glossary attributes to it, and the other products' settings that it quotes.
 It supports link targets of the form `<a id="q-six"></a>`, which also work, invisibly, in JupyterLab and on code hosts.
 A link can also lead to a section of another page.
 """
@@ -23,6 +23,8 @@ from sphinx.util.index_entries import split_index_msg
 FOLDER = "chapters/"
 _GLOSSARY_ENTRY = re.compile(r"(?m)^(\S.*)\n(\S.*)\n  .*\{chapter\}`[^`]*<([^`>]+)>`")
 """Matches a term in English and in Chinese, and the chapter that introduces it."""
+_SETTING = re.compile(r"(?<=`)(?!distlib\.)[a-z]+(?:\.[a-z]+){2,}(?=[`=])")
+"""Matches a name such as `min.insync.replicas`, of which Sphinx would index only the separate words."""
 
 
 def read_keywords(folder: Path) -> dict[str, list[str]]:
@@ -75,6 +77,9 @@ def enter_search_words(app: Sphinx) -> Iterable[tuple[str, dict[str, Any], str]]
         glossary = Path(app.env.doc2path("book/glossary")).read_text(encoding="utf-8")
         for *terms, chapter in _GLOSSARY_ENTRY.findall(glossary):
             keywords.setdefault(chapter, set()).update(terms)
+    for chapter in SEARCHED_AS:
+        if (page := FOLDER + chapter) in app.env.found_docs:
+            keywords[chapter].update(_SETTING.findall(Path(app.env.doc2path(page)).read_text(encoding="utf-8")))
     entries = app.builder.indexer._index_entries
     for page, listed in app.env.domaindata["index"]["entries"].items():
         own = {(word, target, main) for kind, text, target, main, _ in listed for word in split_index_msg(kind, text)}

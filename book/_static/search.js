@@ -77,6 +77,12 @@ document.addEventListener("DOMContentLoaded", () => {
     return [docnames[page], heading && anchor ? `${titles[page]} > ${heading}` : titles[page], anchor ? `#${anchor}` : "", null, score, filenames[page]];
   };
 
+  /* A proper name such as Raft says more about the subject than a common noun does. Headings capitalize only names. */
+  const isName = (keyword) => {
+    const capitalized = new RegExp(`[a-z] ${_escapeRegExp(keyword[0].toUpperCase() + keyword.slice(1))}\\b`);
+    return /^[a-z]/.test(keyword) && Object.keys(Search._index.alltitles).some((heading) => capitalized.test(heading));
+  };
+
   /* Find the keywords in the query. One that is only a part of it breaks the tie between the pages that match best. */
   const WHOLE_QUERY = 90; // Sphinx gives 100 to a keyword that is spelled exactly like the query.
   let isKeyword = false;
@@ -85,7 +91,7 @@ document.addEventListener("DOMContentLoaded", () => {
       const own = stemsOf(keyword);
       if (!own.length || !own.every((stem) => stems.has(stem))) return [];
       if (own.length === stems.size) return places.map((place) => resultAt(place, WHOLE_QUERY));
-      const results = places.map((place) => resultAt(place, Scorer.title + own.length));
+      const results = places.map((place) => resultAt(place, Scorer.title + own.length + (isName(keyword) ? 0.5 : 0)));
       return results.filter(([page, , anchor]) => !anchor && bestPages.includes(page));
     });
 
@@ -112,7 +118,9 @@ document.addEventListener("DOMContentLoaded", () => {
     return [...fullest, ...keywords, ...matchingHeadings(stems)];
   };
 
-  Scorer.score = ([, title, anchor, , score]) => {
+  Scorer.score = ([page, title, anchor, , score]) => {
+    // A step of the project is named after a subject, but leaves the teaching to a chapter.
+    if (page === "chapters/project" && anchor.startsWith("#step-") && !searched.includes("step")) return Scorer.title;
     const isExplanation = anchor.startsWith("#term-"); // a glossary entry ranks below a chapter on the same term
     return score + (searched.every((stem) => occurrences(stem, title)) ? 20 : 0) - (isExplanation ? 1 : 0);
   };
@@ -144,7 +152,9 @@ document.addEventListener("DOMContentLoaded", () => {
     const pages = results.filter((result) => isReference(result) && !result[2].startsWith("#distlib."));
     const entries = entriesNamed(query);
     if (/\bapi\b|\bdistlib\b/i.test(query)) return [...entries, ...pages, ...text].reverse();
-    const looksLikeCode = /\w[_.]\w|\(\)|^[A-Z][a-z]+[A-Z][a-z]/.test(query);
+    // Dots alone don't make a name ours, because other products have them in their settings: `min.insync.replicas`.
+    const isQualified = query.includes(".") && entries.some(([, title]) => title.endsWith(`.${query.trim()}`));
+    const looksLikeCode = isQualified || /\w_\w[^.]*$|\.[A-Z]|\(\)|^[A-Z][a-z]+[A-Z][a-z]/.test(query);
     const early = looksLikeCode ? entries : entries.filter(([page]) => page === "book/reference").slice(0, 1);
     text.splice(looksLikeCode ? 0 : CHAPTERS_FIRST, 0, ...early);
     return [...text, ...entries.filter((entry) => !early.includes(entry)), ...pages].reverse();
@@ -172,7 +182,19 @@ document.addEventListener("DOMContentLoaded", () => {
     /* If the title contains every word, open the page at the top. Otherwise open it at the best matching section. */
     const passages = hasAll(article.querySelector("h1")) ? [] : [...article.querySelectorAll("section section[id]")].filter(hasAll);
     const defines = (place) => [...place.querySelectorAll("p > :is(em, strong)")].some((term) => hasAll(term) && text(term).length <= LONGEST_TERM);
-    const rank = (place) => [hasAll(place.querySelector("h2, h3")), defines(place), count(place).reduce((sum, each) => sum + each), -text(place).length];
+    /* A heading needn't repeat the page's title, so a section without subsections may be named by one of the other words.
+     * The stems of Chinese are pairs of characters, which say too little on their own. */
+    const isInTitle = (stem) => occurrences(stem, text(article.querySelector("h1"))) > 0;
+    const others = [...stems].some(isInTitle) ? [...stems].filter((stem) => /^[a-z]/.test(stem) && !isInTitle(stem)) : [];
+    const heading = (place) => place.querySelector("h2, h3, h4");
+    const isNamed = (place) => others.some((stem) => occurrences(stem, text(heading(place))));
+    const rank = (place) => [
+      hasAll(heading(place)),
+      defines(place),
+      isNamed(place) && !place.querySelector("section"),
+      count(place).reduce((sum, each) => sum + each),
+      -text(place).length,
+    ];
     const ranked = passages.map((place) => ({ place, rank: rank(place) }));
     ranked.sort((one, other) => other.rank.map((each, index) => each - one.rank[index]).find(Boolean) ?? 0);
     /* A reading list is the right place for an author or a paper, but not for a subject that the book teaches. */

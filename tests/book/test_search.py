@@ -55,6 +55,14 @@ def test_a_name_from_the_code_leads_to_its_entry_in_the_reference_first(reader: 
     assert {name: page.evaluate(RANKED, name)[0] for name in NAMES} == NAMES
 
 
+def test_a_products_setting_leads_to_its_chapter_and_not_to_a_function_with_the_same_last_word(reader: Reader) -> None:
+    page = reader.open("search.html")
+    page.wait_for_function("Search.hasIndex()")
+    for setting in ("min.insync.replicas", "eligible.leader.replicas.version"):
+        assert page.evaluate(RANKED, setting)[0] == "chapters/whole_systems/kafka"
+    assert page.evaluate(RANKED, "gossip.replicas")[0].endswith("gossip.replicas")
+
+
 def test_the_reference_displaces_none_of_the_first_three_results_for_ordinary_words(reader: Reader) -> None:
     page = reader.open("search.html")
     page.wait_for_function("Search.hasIndex()")
@@ -187,6 +195,7 @@ PLACES = {
     "Raft vs Paxos": "consistency/paxos.html#multi-paxos-and-raft",
     "how many replicas do I need": "consistency/voting.html#availability-how-many-replicas",
     "what is a retry storm?": "fault_tolerance/overload.html#retry-storms",
+    "how does raft elect a leader": "consistency/consensus.html#an-election-step-by-step",
 }
 
 
