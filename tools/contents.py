@@ -28,9 +28,10 @@ import yaml
 
 ROOT = Path(__file__).parents[1]
 PROJECT = "chapters/project"
-"""The one notebook that neither list includes. It is on the cover's last card, which is written by hand."""
-CARDS = re.compile(r"(?<=:class-container: plan\n\n).*(?=^:::\{grid-item-card\})", re.DOTALL | re.MULTILINE)
-"""Matches all the cover's cards except the last."""
+"""The one notebook that neither list includes. The lines of its part's card on the cover are written by hand."""
+PROJECT_LINES = re.compile(rf"(?m)^(- .*\n)*- .*</{PROJECT}>.*\n(- .*\n)*")
+CARDS = re.compile(r"(?<=:class-container: plan\n\n).*?(?=^::::$)", re.DOTALL | re.MULTILINE)
+"""Matches all the cover's cards."""
 ROWS = re.compile(r"(?<=^\| Section \| Original term \| Chapter \|\n\|---\|---\|---\|\n)(\|.*\n)*", re.MULTILINE)
 """Matches the rows of the map's first table."""
 
@@ -72,7 +73,7 @@ def outdated(root: Path) -> dict[Path, str]:
     """Return the new text of each page whose list of chapters is out of date."""
     parts = read_parts(root)
     lists = {
-        root / "book/index.md": (CARDS, "".join(_card(caption, pages) for caption, pages in parts.items())),
+        root / "book/index.md": (CARDS, _cards(root, parts)),
         root / "book/mirror.md": (ROWS, "".join(map(_rows, parts.values()))),
     }
     changed = {}
@@ -104,11 +105,26 @@ def _read_page(root: Path, entry: dict[str, str]) -> Page:
     return Page(entry["file"], heading[1], entry.get("title", heading[1]), notebook["metadata"].get("book", {}))
 
 
+def _cards(root: Path, parts: dict[str, list[Page]]) -> str:
+    """Return the cover's cards, in the order of the sidebar."""
+    written = PROJECT_LINES.search((root / "book/index.md").read_text(encoding="utf-8"))
+    if written is None:
+        raise ValueError(f"book/index.md has no card with a line that links to </{PROJECT}>")
+    cards = []
+    for part in yaml.safe_load((root / "_toc.yml").read_text(encoding="utf-8"))["parts"]:
+        caption = part["caption"]
+        if any(entry["file"] == PROJECT for entry in part["chapters"]):
+            cards.append(f":::{{grid-item-card}} {caption}\n{written[0]}:::\n")
+        elif caption in parts:
+            cards.append(_card(caption, parts[caption]))
+    return "\n".join(cards)
+
+
 def _card(caption: str, pages: list[Page]) -> str:
     """Return a part's card on the cover."""
     heading = next((page.link(caption) for page in pages if page.is_index), caption)
     items = "".join(f"- {_item(page)}\n" for page in pages if not page.is_index)
-    return f":::{{grid-item-card}} {heading}\n{items}:::\n\n"
+    return f":::{{grid-item-card}} {heading}\n{items}:::\n"
 
 
 def _item(page: Page) -> str:

@@ -59,6 +59,13 @@ def test_the_cover_leads_to_a_map_that_links_each_of_the_18_families_to_a_model(
         assert anchor in sections_with_a_model(page), f"{link} in book/mirror.md must lead to a cell tagged `model`"
 
 
+def test_the_cover_lists_the_chapters_in_the_order_of_their_numbers():
+    cards = contents.CARDS.search((ROOT / "book/index.md").read_text("utf-8"))[0]
+    listed = re.findall(r"(?m)^- .*<(?:/chapters/)?([\w/]+)>", cards)
+    in_order = re.findall(r"(?m)file: chapters/(?!.*index$)(\S+)", (ROOT / "_toc.yml").read_text("utf-8"))
+    assert [chapter for chapter in listed if chapter in in_order] == in_order
+
+
 def test_the_map_has_no_blank_cell():
     assert re.findall(r"(?m)^.*\| +\|.*", prose_of("book/mirror")) == []
 
