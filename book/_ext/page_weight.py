@@ -5,7 +5,8 @@ Theory of operation
 The theme has no options for any of this, so the extension edits the finished pages and style sheets.
 
 - Font Awesome is removed, because `book.css` draws the few icons that the pages need.
-- The search index and its scripts are loaded only by the search page, and the script for tabs only by a page with tabs.
+- The search index and its scripts are loaded only by the search page.
+- The scripts for tabs and for optional sections are loaded only by the pages that have them.
 - A rule in one of the large style sheets is dropped if it requires a class that no page or script mentions.
 - The book's and the board's scripts and style sheets lose the comments that have lines to themselves.
 - The book's font is embedded in `book.css`, so that the text is never laid out a second time when the font arrives.
@@ -32,8 +33,11 @@ OWN_FILES = ("*.js", "*.css", "live/*.js", "live/*.css")
 CHECKSUMMED = "worker.js"
 """The one script that has to stay as it is."""
 ICON_SCRIPT = re.compile(r'<script defer src="[^"]*/fontawesome\.js[^"]*"></script>')
-SEARCH_SCRIPTS = re.compile(r'<script src="[^"]*\b(?:searchtools|language_data|searchindex)\.js"></script>')
+SEARCH_SCRIPTS = re.compile(
+    r'<script src="[^"]*\b(?:_static/search|searchtools|language_data|searchindex)\.js[^"]*"></script>'
+)
 TABS_SCRIPT = re.compile(r"<script [^>]*/design-tabs\.js[^>]*></script>")
+OPTIONAL_SCRIPT = re.compile(r"<script [^>]*/optional\.js[^>]*></script>")
 HIDDEN_TOGGLES = re.compile(r'<button class="pst-navbar-icon sidebar-toggle .*?</button>', re.DOTALL)
 """The menu buttons in the hidden top bar. The theme connects only the first of each kind, so these have to go."""
 NAME = re.compile(r"[\w-]+")
@@ -45,6 +49,7 @@ def lighter_page(html: str, *, searches: bool) -> str:
     """Return a page without the scripts and buttons that it doesn't need."""
     html = HIDDEN_TOGGLES.sub("", ICON_SCRIPT.sub("", html))
     html = html if "sd-tab-set" in html else TABS_SCRIPT.sub("", html)
+    html = html if ' id="optional-' in html else OPTIONAL_SCRIPT.sub("", html)
     return html if searches else SEARCH_SCRIPTS.sub("", html)
 
 

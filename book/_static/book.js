@@ -50,6 +50,11 @@ const openChecksAtTarget = () => {
 document.addEventListener("DOMContentLoaded", openChecksAtTarget);
 window.addEventListener("hashchange", openChecksAtTarget);
 
+/* Sphinx highlights a search's words on the page that it opens, but fails on a drawing's invisible text, and would corrupt TeX. */
+document.addEventListener("DOMContentLoaded", () => {
+  for (const part of document.querySelectorAll("svg :is(title, desc), style, script, .math")) part.classList.add("nohighlight");
+});
+
 /* Editing the code below a figure hides the figure, which would pull the editor away from the reader's eyes. */
 const keepEditorInPlace = ({ target }) => {
   const fold = target.closest(".fold-below:focus-within");

@@ -7,11 +7,6 @@
 if (location.protocol === "file:") DOCUMENTATION_OPTIONS.SHOW_SEARCH_SUMMARY = false;
 
 document.addEventListener("DOMContentLoaded", () => {
-  /* Sphinx highlights the query on the page that it opens, but fails on a drawing's invisible text, and would corrupt TeX. */
-  for (const part of document.querySelectorAll("svg :is(title, desc), style, script, .math")) part.classList.add("nohighlight");
-
-  if (typeof Search === "undefined") return;
-
   /* Return the edit distance between two words, counting insertions, deletions, substitutions and transpositions. */
   const distance = (one, other) => {
     const rows = [Array.from({ length: other.length + 1 }, (_, column) => column)];
