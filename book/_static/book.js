@@ -5,7 +5,10 @@
 const book = {
   page: DOCUMENTATION_OPTIONS.pagename.replace(/^chapters\//, ""), // such as "transactions/two_phase_commit"
   /* Return the page's title, without the chapter's number. */
-  title: () => [...document.querySelector("article h1").childNodes].find((node) => node instanceof Text).data.trim(),
+  title: () => {
+    const parts = [...document.querySelector("article h1").childNodes].filter((node) => !node.matches?.(".section-number, .headerlink"));
+    return parts.map((node) => node.textContent).join("").trim();
+  },
 };
 
 /* On a slow link, a bet can appear before its script. Remember the button that the reader presses, for bet.js to press
@@ -47,6 +50,11 @@ const openChecksAtTarget = () => {
 document.addEventListener("DOMContentLoaded", openChecksAtTarget);
 window.addEventListener("hashchange", openChecksAtTarget);
 
+/* Sphinx highlights a search's words on the page that it opens, but fails on a drawing's invisible text, and would corrupt TeX. */
+document.addEventListener("DOMContentLoaded", () => {
+  for (const part of document.querySelectorAll("svg :is(title, desc), style, script, .math")) part.classList.add("nohighlight");
+});
+
 /* Editing the code below a figure hides the figure, which would pull the editor away from the reader's eyes. */
 const keepEditorInPlace = ({ target }) => {
   const fold = target.closest(".fold-below:focus-within");
@@ -72,14 +80,14 @@ const makeFormulasReachable = async () => {
 window.addEventListener("load", makeFormulasReachable);
 window.addEventListener("resize", makeFormulasReachable);
 document.addEventListener("toggle", makeFormulasReachable, { capture: true }); // a solution has been unfolded
-document.addEventListener("opened", makeFormulasReachable); // a bet's result has been revealed
+document.addEventListener("opened", makeFormulasReachable); // a bet's result or an optional section has been revealed
 
 /* Give each line of a listing its own element, so that a long line can wrap with a hanging indent. A shortened caption
- * counts as part of one line, and a listing's hidden decorator as part of the next. */
+ * counts as part of one line, and hidden lines, which have their own newlines, as part of the next. */
 book.splitLines = (listing) => {
   if (listing.querySelector(".line")) return;
   const indent = (html) => html.replace(/<[^>]*>/g, "").search(/[^ ]|$/);
-  const line = (html) => `<span class="line" style="--indent: ${indent(html)}ch">${html}\n</span>`;
+  const line = (html) => `<span class="line" style="--indent: ${indent(html)}ch">${html}${html.endsWith("\n</i>") ? "" : "\n"}</span>`;
   listing.innerHTML = listing.innerHTML.replace(/\n$/, "").split(/\n(?![^<]*<\/i>)/).map(line).join("");
 };
 

@@ -40,7 +40,7 @@ def rework(article: Tag, words: Mapping[str, str]) -> None:
         bets.string = words["bets"]
     remove_sample_bets(article)
     for caption in article.select(".short-caption"):
-        caption.string = '"…"'
+        caption.string = str(caption.get("data-shown", '"…"'))
     for mark in article.select(".listing-mark"):
         mark.extract()
     for listing in article.select("pre"):  # Code is printed in black, and each span would need a tag in the PDF.
