@@ -51,10 +51,13 @@ class Replica(Node[Message, State]):
 
     def on_timer(self, name: str) -> Step[Self]:
         if name == "gossip":
-            return self, (Choose("peer", self.peers), SetTimer("gossip", ROUND))
+            return self._start_round()
         already_made = self.seen.get(self.name, 0)
         method, argument = self.updates[already_made]
         return self.update(method, argument)
+
+    def _start_round(self) -> Step[Self]:  # runs whenever the timer "gossip" fires
+        return self, (Choose("peer", self.peers), SetTimer("gossip", ROUND))
 
     def on_choice(self, name: str, peer: str) -> Step[Self]:
         push = [Send(peer, State(self.data, self.seen))] if self.pushes else []

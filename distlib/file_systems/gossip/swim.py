@@ -122,14 +122,18 @@ class Member(Node[_Piggybacked, None]):
         return replace(node, target=None), (*effects, CancelTimer("ping"))
 
     def learn(self, reports: dict[str, Status]) -> Step[Self]:
-        """Merge reports into the view, refute any suspicion of this member, and start or cancel suspicion timers."""
-        news = {member: status for member, status in reports.items() if status.rank() > self.view[member].rank()}
+        """Merge the reports, refute a suspicion of this member, and update the timers."""
+        news = {}
+        for member, status in reports.items():
+            if status.rank() > self.view[member].rank():
+                news[member] = status
         if self.name in news and news[self.name].state == "suspect":
             news[self.name] = Status("alive", news[self.name].incarnation + 1)
         effects: list[Effect] = []
         for member, status in news.items():
             if status.state == "suspect":
-                effects.append(SetTimer(("suspicion", member), (self.suspicion_seconds, self.suspicion_seconds)))
+                timeout = self.suspicion_seconds, self.suspicion_seconds
+                effects.append(SetTimer(("suspicion", member), timeout))
             elif self.view[member].state == "suspect":
                 effects.append(CancelTimer(("suspicion", member)))
         return (replace(self, view=self.view | news) if news else self), tuple(effects)

@@ -1,12 +1,14 @@
 """The controls of `chapters/file_systems/gossip.ipynb`."""
 
-from distlib.file_systems.gossip import Member, Monger
+from distlib.file_systems.gossip import Member, Monger, Replica
 from distlib.file_systems.gossip import mistakes as gossip
 from tests.controls.mistakes import Patch, Swap
 
 CONTROLS = {
     "delivery": [
-        Swap("Replica", gossip.QuietReplica, breaks="all delivered"),
+        Patch(Replica._start_round, ' SetTimer("gossip", ROUND)', "", breaks="all delivered"),
+        Patch(Replica.on_state, "self.data.merge(data)", "data", breaks="same updates, same value"),
+        Swap("Replica", gossip.VolatileReplica, breaks="same updates, same value"),
     ],
     "tombstone": [
         Swap("Replica", gossip.PurgingReplica, breaks="stays deleted"),
