@@ -16,6 +16,7 @@ class TiedReplica(gossip.Replica):
 
 CONTROLS = {
     "register": [
+        Patch(LwwRegister.write, "self.time + 1", "self.time", breaks="strong convergence"),
         Swap("Replica", TiedReplica, breaks="strong convergence"),
         Swap("Replica", gossip.VolatileReplica, breaks="strong convergence"),
         Swap("Replica", gossip.QuietReplica, breaks="eventual delivery"),
@@ -28,9 +29,10 @@ CONTROLS = {
         Swap("Replica", gossip.VolatileReplica, breaks="on disk"),
         Patch(Replica.on_state, "self.seen | newer", "self.seen | seen", breaks="strong convergence"),
         Patch(LwwRegister.write, "self.time + 1", "tag[1]", breaks="only grows"),
-        Patch(Replica.on_timer, "self.peers", "self.peers[:1]", breaks="eventual delivery"),
+        Patch(Replica._start_round, "self.peers", "self.peers[:1]", breaks="eventual delivery"),
     ],
     "five-sets": [
+        Patch(OrSet.merge, "self.removed | other.removed", "self.removed", breaks="only grows"),
         Patch(OrSet.remove, "pair[0] == element", "True", breaks="updates apply"),
         Patch(OrSet.add, "(element, tag)", "(element, tag[0])", breaks="updates apply"),
         Patch(Replica.on_pull, "Send(peer,", "Send(self.name,", breaks="eventual delivery"),
