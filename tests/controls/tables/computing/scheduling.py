@@ -1,10 +1,14 @@
 """The controls of `chapters/computing/scheduling.ipynb`."""
 
 from distlib.computing.scheduling import mistakes as scheduling
-from tests.controls.mistakes import Swap
+from distlib.computing.scheduling.protocol import Worker
+from tests.controls.mistakes import Patch, Swap
 
 CONTROLS = {
+    # This claim follows the listing, and must notice the removal of each starred rule.
     "stealing": [
+        Patch(Worker.on_timer, "(node.save(), *effects)", "effects", breaks="all done"),
+        Patch(Worker.on_steal, "self.waiting()[-1]", "self.tasks[-1]", breaks="none twice"),
         Swap("Worker", scheduling.HastyOwner, breaks="none twice"),
         Swap("Worker", scheduling.GenerousOwner, breaks="none twice"),
         Swap("Worker", scheduling.CarelessThief, breaks="none twice"),
