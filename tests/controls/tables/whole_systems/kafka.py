@@ -15,7 +15,13 @@ CONTROLS = {
     "eligible": [
         Edit("track_eligible=True", "track_eligible=False", breaks="nothing lost"),
     ],
+    # "epochs", "four-brokers", "restarted-leader" and "deposed-leader" must notice the removal of each starred rule.
     "epochs": [
+        Edit("if epoch != self.epoch:  # rule 1: a stale fetch", "if False:", breaks="nothing lost"),
+        Edit("if fetch != self.fetch().message:  # rule 1: a stale reply", "if False:", breaks="no duplicates"),
+        Edit("if len(self.isr) == 1:", "if False:", breaks="has a leader"),
+        Edit(DIVERGED, "if False:", breaks="logs agree"),
+        Edit("= answers(node.log[:node.hw])", "= answers(node.log)", breaks="nothing lost"),
         Edit(DIVERGED, "if offset > len(self.log):", breaks="logs agree"),
         Swap("Broker", "TruncatingBroker", breaks="nothing lost"),
         Edit("(Save(node), node.fetch())  # rule 6", "(node.fetch(), Save(node))", breaks="nothing lost"),
@@ -36,13 +42,17 @@ CONTROLS = {
             "record = Stamped(value, producer, serial, 0)",
             breaks="logs follow leaders",
         ),
-        Edit("keep = min(end, end_of(self.log, epoch))", "keep = self.hw", breaks="no way back", is_rare=True),
         Edit("fetches=Map(), joining=()", "joining=()", breaks="well informed"),
         Edit("name)) for name in self.joining]", "name)) for name in ()]", breaks="recovered"),
         Edit("if not self.leads() or", "if self.epoch > 0 or not self.leads() or", breaks="recovered"),
         Edit(STALE_JOIN, "if True:", breaks="recovered"),
     ],
+    "deposed-leader": [
+        Edit("keep = min(end, end_of(self.log, epoch))", "keep = self.hw", breaks="logs follow leaders"),
+    ],
     "four-brokers": [
+        Edit("fetches=Map(), joining=()", "joining=()", breaks="well informed"),
+        Edit("if len(self.isr) >= self.min_isr else", "if True else", breaks="reads are safe"),
         Edit("self.log[offset:self.hw]", "self.log[offset:]", breaks="reads are safe"),
         # The second producer's records are taken for retries of the first producer's.
         Edit("serials(log).get(producer, 0)", "max(serials(log).values(), default=0)", breaks="both finish"),
@@ -62,6 +72,9 @@ CONTROLS = {
         Edit(LAGGING, JOIN_AT_THE_HIGH_WATERMARK, breaks="in sync"),
     ],
     "restarted-leader": [
+        Edit(STALE_JOIN, "if False:", breaks="has a leader"),
+        Edit("if offset < len(self.log):", "if False:", breaks="nothing lost"),
+        Edit("in self.isr[1:] + self.joining]", "in self.isr[1:]]", breaks="nothing lost"),
         Edit(RESTART, RESTART.replace("(saved or self)", "replace(saved or self, joining=())"), breaks="nothing lost"),
     ],
     "lone-broker": [
