@@ -8,7 +8,7 @@ from distlib import explore
 from distlib.foundations import links
 from distlib.judge.linearizability import check_linearizable, register
 from distlib.node import Complete, Invoke, Node, Save, Send, SetTimer, message
-from tests.experiments.editing import experiment
+from tests.experiments.editing import edit, experiment
 
 CHAPTER = "core_concepts"
 
@@ -17,6 +17,12 @@ def test_every_read_is_stale_during_a_partition():
     outcome = experiment(CHAPTER, faults='[Partition(0, 60, groups=({"A"}, {"B"}))]', runs=100)
     assert outcome["stale"] == [True] * 100
     assert "✗" in outcome.marks
+
+
+def test_a_read_that_is_never_retried_is_reported_and_then_fails_the_check():
+    outcome = edit(CHAPTER, '(Send("A", Get()), SetTimer("read", 1))', '(Send("A", Get()),)', following=1)
+    assert "asking A: never returns" in outcome.text
+    assert '"both operations complete" may never happen' in outcome.text
 
 
 Get, Value = message("Get", "number"), message("Value", "number value")
