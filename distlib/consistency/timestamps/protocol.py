@@ -103,7 +103,7 @@ class Server(Node):
         return Timestamp(max(now, latest.time + TICK), self.name)
 
     def replicate(self):
-        """Send the current version to the other server, and set a timer to retransmit it until it is acknowledged."""
+        """Send the current version to the other server, and set a timer to resend it."""
         return Send(self.other, Copy(self.stamp, self.value)), SetTimer("tell", (0.2, 0.2))
 
     def on_timer(self, tell):
@@ -125,7 +125,7 @@ class Server(Node):
 
 @dataclass(frozen=True)
 class Client(Node):
-    """A client that writes "open" to one server and, shortly after the acknowledgement, "paid" to the other."""
+    """Writes "open" to one server and, once that is acknowledged, "paid" to the other."""
 
     pause: tuple[float, float] = (0.002, 0.002)
     stamps: tuple[Timestamp, ...] = ()
@@ -137,7 +137,8 @@ class Client(Node):
         number = len(self.stamps)
         value, server = [("open", "b"), ("paid", "a")][number]
         seen = self.stamps[-1] if self.stamps else NEVER
-        return self, (Send(server, Write(number, value, seen)), SetTimer("again", (0.1, 0.1)))
+        request = Send(server, Write(number, value, seen))
+        return self, (request, SetTimer("again", (0.1, 0.1)))
 
     def on_written(self, server, number, stamp):
         if number != len(self.stamps):

@@ -4,7 +4,7 @@ import pytest
 
 from distlib import explore
 from distlib.consistency import timestamps as ts
-from tests.experiments.editing import experiment
+from tests.experiments.editing import edit, experiment
 
 CHAPTER = "consistency/timestamps"
 
@@ -16,6 +16,11 @@ def test_no_order_stays_open_if_the_gap_exceeds_the_skew(change):
     outcome = experiment(CHAPTER, **change, orders=300)
     assert outcome["statuses"] == ["paid"] * 300
     assert not outcome.agrees
+
+
+def test_a_listing_that_ignores_the_clients_timestamp_fails_the_check():
+    outcome = edit(CHAPTER, "latest = max(self.stamp, seen)", "latest = self.stamp", following=3)
+    assert '"in order" fails' in outcome.text
 
 
 def test_an_order_whose_server_crashed_is_not_blamed_on_the_clocks():
