@@ -25,7 +25,7 @@ class SequencerMember(Member):
     def on_message(self, source: str, post: Post) -> Step[Self]:
         if post.time > 0:
             return super().on_message(source, post)
-        node, effects = self.broadcast(post)  # only the sequencer receives posts that have no number
+        node, effects = self.broadcast(post)  # only the sequencer gets unnumbered posts
         node, more = node.advance()
         return node, (*effects, *more)
 

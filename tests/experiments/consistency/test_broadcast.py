@@ -41,6 +41,10 @@ def test_reordering_breaks_only_lamports_algorithm_but_a_crash_blocks_both(membe
     assert ("fails" in text) == ("fails" in verdict)
 
 
+def test_an_answer_overtakes_its_question_if_the_listing_ignores_missing_posts():
+    assert '"causal order" fails' in edit(CHAPTER, " and not missing", "", following=1).text
+
+
 def test_sending_before_delivering_does_not_make_eager_relaying_uniform():
     sends_first = """
 class SendsFirst(bc.Member):

@@ -18,7 +18,15 @@ CONTROLS = {
     "uniform": [
         Patch(UniformMember.is_ready, "2 * holders", "4 * holders", breaks="uniform agreement"),
     ],
+    # This claim follows the listings, and must notice the removal of each starred rule.
     "causal": [
+        Patch(Member.next_vector, "len(self.sent) + 1", "1", breaks="causal order"),
+        Patch(Member.broadcast, "self.deliver(post)", "self, ()", breaks="all delivered"),
+        Patch(Member.next_vector, "Map(counts)", "Map()", breaks="causal order"),
+        Patch(FifoMember.is_ready, "number == self.count(post.sender) + 1", "True", breaks="causal order"),
+        Patch(CausalMember.is_ready, " and not missing", "", breaks="causal order"),
+        Patch(Member.advance, " if self.is_ready(post)", "", breaks="causal order"),
+        Patch(Member.count, "in self.delivered", "in self.delivered + self.held", breaks="causal order"),
         Swap("CausalMember", broadcast.ReplyToMember, breaks="causal order"),
         Swap("CausalMember", broadcast.ForgetfulMember, breaks="all delivered"),
     ],
