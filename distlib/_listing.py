@@ -9,9 +9,10 @@ import ast
 import builtins
 import inspect
 import linecache
+import re
 import sys
 from base64 import b32encode
-from contextlib import ExitStack
+from contextlib import ExitStack, suppress
 from symtable import symtable
 from textwrap import wrap
 from typing import Any
@@ -127,6 +128,21 @@ def notices() -> list[str]:
     pairs = {(original.__name__, name): None for (original, _), (mine, _) in _in_force.items() for name in mine}
     names = ", ".join(name if name == owner else f"{owner}.{name}" for owner, name in pairs)
     return [f"Your edit of {names} is in force."] if names else []
+
+
+def warn_if_unmarked(cell: str, notebook: dict[str, Any]) -> None:
+    """Say if a cell looks like a listing whose decorator has been deleted or commented out."""
+    scopes = [notebook, *(vars(each) for each in notebook.values() if inspect.ismodule(each))]
+    is_unmarked = bool(re.search(r"^#\s*@listing\(", cell, re.MULTILINE))
+    with suppress(SyntaxError, ValueError, StopIteration):  # The cell, or the library's class, can't be read.
+        for node in (each for each in ast.parse(cell).body if isinstance(each, ast.ClassDef) and not mark_of(each)):
+            for original in (scope.get(node.name) for scope in scopes):
+                is_ours = isinstance(original, type) and original.__module__.startswith("distlib.")
+                if is_ours and vars(original).keys() & functions_in(node).keys():
+                    is_excerpt = not node.bases and len(node.body) == len(functions_in(node))
+                    is_unmarked |= is_excerpt or checksums(node)[""] == checksums(definition_of(original))[""]
+    if is_unmarked:
+        print("Without its @listing line, this cell doesn't change the library. Put that line back to make an edit.")
 
 
 def require_no_edits() -> None:

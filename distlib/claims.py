@@ -54,7 +54,7 @@ from IPython.core.getipython import get_ipython
 from IPython.display import display
 from scipy.special import bdtr, bdtrc, ndtr, ndtri, pdtri
 
-from distlib._listing import notices
+from distlib._listing import notices, warn_if_unmarked
 from distlib.analysis._stress.result import Findings
 from distlib.mathematics.estimates import Estimate, write_number
 from distlib.runtimes.explorer._limits import Limit
@@ -487,7 +487,7 @@ def _doubt(estimate: Any, other: Any, within: float) -> str | None:
 
 
 def load_ipython_extension(shell: Any) -> None:
-    """Make failed claims print instead of raising, and add an explanation to assertions that have no message."""
+    """Make failed claims print instead of raising, and explain bare assertions and listings without a decorator."""
     global stops_at_failures
     stops_at_failures = False
     gc.set_threshold(50_000)  # By default, the collector takes up to a tenth of a simulation's time.
@@ -497,3 +497,4 @@ def load_ipython_extension(shell: Any) -> None:
         shell.showtraceback((kind, failure, traceback), tb_offset=tb_offset)
 
     shell.set_custom_exc((AssertionError,), explain)
+    shell.events.register("pre_run_cell", lambda cell: warn_if_unmarked(cell.raw_cell, shell.user_ns))

@@ -6,11 +6,12 @@ import linecache
 from concurrent.futures import Executor
 from functools import cache
 from textwrap import indent
+from unittest.mock import Mock
 
 import pytest
 
 from book.kernel.needs import code_of, needs
-from distlib import _listing, claim, deploy, explain, explore, listing, stress
+from distlib import _listing, claim, claims, deploy, explain, explore, listing, stress
 from distlib._listing import ListingError, checksums
 from distlib.browser import cells as sandbox
 from distlib.consistency import consensus
@@ -176,6 +177,28 @@ def test_every_verdict_tick_and_exercise_names_the_edit_once(run, capsys):
         assert way == "predicted" or "Your edit" in str(result)
     assert "Your edit" in run("vote.exercises.better.check('three')")
     assert "Your edit" not in str(earlier)
+
+
+@pytest.mark.parametrize(
+    ("source", "is_warned"),
+    [
+        (CARELESS.partition("\n")[2], True),
+        (listed("vote.Replica").partition("\n")[2], True),
+        (f"# {listed('vote.all_done')}", True),
+        (CARELESS, False),
+        ("class Replica(vote.Replica):\n    def on_store(self): ...", False),
+    ],
+    ids=["some methods", "a whole class", "commented out", "intact", "a subclass"],
+)
+def test_a_listing_that_has_lost_its_decorator_gets_a_warning(names, capsys, monkeypatch, source, is_warned):
+    shell = Mock(user_ns=names)
+    monkeypatch.setattr(claims, "stops_at_failures", True)  # so that the extension's settings are undone
+    monkeypatch.setattr(claims, "gc", Mock())
+    claims.load_ipython_extension(shell)
+    event, warn = shell.events.register.call_args.args
+    warn(Mock(raw_cell=source))
+    assert event == "pre_run_cell"
+    assert ("Without its @listing line" in capsys.readouterr().out) == is_warned
 
 
 def test_other_processes_are_refused_because_they_would_lack_the_edit(run):
