@@ -40,6 +40,8 @@ pyodide.js, pyodide.asm.js, pyodide.asm.wasm, pyodide-lock.json and python_stdli
 contributors and Mozilla, under the Mozilla Public License 2.0: https://github.com/pyodide/pyodide
 They contain CPython 3.13, under the Python Software Foundation License: https://docs.python.org/3/license.html
 """
+PROTOCOL_CHECK = ("protocol_check.py", "kernel/__init__.py", "kernel/needs.py")
+"""The modules in `book/` that check an edited protocol in the page."""
 MEMORY = "memory.gz"
 MEMORY_SUM = ROOT / "build" / "memory.sum"
 """The file that holds the `memory_checksum` of the latest snapshot."""
@@ -119,9 +121,9 @@ def all_cells(book: Path = ROOT) -> dict[str, list[dict[str, str]]]:
 
 
 def pack(path: Path, book: Path = ROOT, words: Mapping[str, Any] = MappingProxyType({})) -> None:
-    """Zip the modules of the package and of the game that pages need, and add the cells as ``cells.json``."""
+    """Zip the modules of the package, the game and the book that pages need, and add the cells as ``cells.json``."""
     files = sorted(file for file in (ROOT / "distlib").rglob("*") if file.suffix in {".py", ".css"})
-    files += in_pages.modules()
+    files += [*in_pages.modules(), *(ROOT / "book" / name for name in PROTOCOL_CHECK)]
     left_out = tuple(f"{name.replace('.', '/')}{end}" for name in MISSING for end in (".py", "/"))
     with ZipFile(path, "w") as archive:
         # One chapter uses the licence as input for a word count.

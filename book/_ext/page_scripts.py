@@ -10,9 +10,10 @@ be played without Python.
 
 from __future__ import annotations
 
+import ast
 import json
 import re
-from collections.abc import Sequence
+from collections.abc import Sequence, Set
 from pathlib import Path
 from typing import Any, ClassVar
 
@@ -21,6 +22,7 @@ from docutils.parsers.rst import directives
 from sphinx.application import Sphinx
 from sphinx.util.docutils import SphinxDirective
 
+from book.kernel.needs import needs
 from distlib.browser._board.scene import pack, translated
 from distlib.browser.translation import _UNTRANSLATED, Say, Words
 from game import assets
@@ -40,6 +42,9 @@ SCRIPTS = (
 
 
 DRAWN_CLASS = "draws_a_run"
+CHECK_CLASS = "tag_protocol-check"
+PROTOCOL_CLASS = "in_protocol"
+"""The class of a cell that `live/protocol.js` makes editable."""
 
 
 def draws_a_run(source: str, shown: str) -> bool:
@@ -145,6 +150,32 @@ def mark_drawn_runs(app: Sphinx, doctree: nodes.document) -> None:
                 cell["classes"].append(DRAWN_CLASS)
 
 
+def protocol_cells(sources: Sequence[str], classes: Sequence[Set[str]]) -> list[int]:
+    """Return the places of a chapter's checks, of the listings above them, and of the open definitions that they need.
+
+    A cell that runs in the page already keeps its own controls.
+    """
+    checks = [place for place, names in enumerate(classes) if CHECK_CLASS in names]
+    listings = [place for place in range(max(checks, default=0)) if "tag_listing" in classes[place]]
+    definitions = {
+        statement.cell
+        for check in checks
+        for statement in needs(sources[:check], sources[check])
+        if isinstance(statement.tree, ast.ClassDef | ast.FunctionDef) or "tag_protocol" in classes[statement.cell]
+    }
+    left_out = {"tag_hide-input", "tag_hide-cell", "tag_solution", "tag_experiment"}
+    chosen = {*checks, *listings, *(place for place in definitions if not classes[place] & left_out)}
+    return sorted(place for place in chosen if not classes[place] & {LIVE_CLASS, DRAWN_CLASS})
+
+
+def mark_protocol(app: Sphinx, doctree: nodes.document) -> None:
+    """Mark the cells that a reader can edit and check without a kernel."""
+    cells = [cell for cell in doctree.findall(nodes.container) if cell.get("nb_element") == "cell_code"]
+    sources = [next(cell.findall(nodes.literal_block)).astext() for cell in cells]
+    for place in protocol_cells(sources, [{*cell["classes"]} for cell in cells]):
+        cells[place]["classes"].append(PROTOCOL_CLASS)
+
+
 def is_teaching_chapter(page: str) -> bool:
     """Return whether a page is a chapter other than a lab, whose cells keep their state in real servers."""
     return page.startswith("chapters/") and "/lab_" not in page
@@ -172,6 +203,9 @@ def add_scripts(
         app.add_js_file("kernel/start.js", priority=910, loading_method="defer")
     if suits_kernel or classes & {LIVE_CLASS, DRAWN_CLASS}:
         add_cell_scripts(app)
+        if PROTOCOL_CLASS in classes:
+            app.add_js_file("live/protocol.js", priority=905, loading_method="defer")
+            app.add_css_file("live/protocol.css", priority=905)
         if boards := [name for cell in doctree.findall(nodes.container) for name in cell.get("boards", ())]:
             app.add_css_file("live/pictures.css", priority=900)  # written by tools/bundle_pictures.py
             write_boards(app, pagename, boards)
@@ -182,5 +216,6 @@ def setup(app: Sphinx) -> dict[str, Any]:
     app.add_directive("live", Live)
     app.connect("config-inited", add_static_files)
     app.connect("doctree-read", mark_drawn_runs)
+    app.connect("doctree-read", mark_protocol, priority=510)  # after the drawn runs are marked
     app.connect("html-page-context", add_scripts)
     return {"version": "1", "parallel_read_safe": True, "parallel_write_safe": True}

@@ -30,15 +30,6 @@ const stop = (reason = "Stopped.") => {
   kernel?.interrupt();
 };
 
-/* Return a button that scrolls to a cell. */
-const pointTo = ({ element }, words) => {
-  const onclick = () => {
-    book.cells.reveal(element);
-    element.scrollIntoView({ block: "center" });
-  };
-  return make("button", { className: "kernel-link", onclick }, words);
-};
-
 const runningAbove = (number, total) => `Running the cells above: ${number} of ${total}…`;
 
 /* Run the book's cells above a cell in advance, as far as the first edit. Each is a request of its own, so that a run waits
@@ -145,7 +136,7 @@ const conclude = (cell, live, { failed, unfinished, marks = "" }, code, old) => 
   live.say(failed === undefined ? "Done." : "");
   const add = (words, number) => {
     live.status.append(" ", words, " ", make("code", {}, distinctiveLine(old ? code[number] : cells[number].versions.code)));
-    if (!old) live.status.append(" ", pointTo(cells[number], "Show that cell"));
+    if (!old) live.status.append(" ", book.cells.pointTo(cells[number].element, "Show that cell"));
   };
   const place = old ? old.above.length : cells.indexOf(cell);
   if (failed === place) live.markError();
@@ -192,7 +183,7 @@ const run = async (element, { restarts = false, isFollowing = false, old } = {})
   if (cell.settings) restore(live.answer, cell.settings);
   const next = !isFollowing && !old && report.failed === undefined && firstAffectedBy(cell);
   if (next) {
-    const pointer = pointTo(next, "See the next result that depends on this code");
+    const pointer = book.cells.pointTo(next.element, "See the next result that depends on this code");
     const note = make("span", { className: "kernel-progress" }, "Updating that result…");
     live.status.append(" ", pointer);
     book.cells.open(next.element).run({ isFollowing: true }).finally(() => {
@@ -230,8 +221,13 @@ const adopt = (element, live) => {
   live.menu.querySelector("summary").textContent = "Share or save, or restart";
   const foreign = make("p", { className: "cell-warning" },
     "This edit may have come from someone else, so it runs only in the sandbox. To start afresh, press “Reset” and reload the page.");
+  const unmarked = make("p", { className: "cell-warning" },
+    "Without its @listing line, this cell doesn't change the library. Put that line back, or press “Reset”.");
+  const marksIn = (code) => code.match(/^@listing\(/gm)?.length ?? 0;
   live.answer.before(foreign);
   const follow = () => {
+    if (marksIn(cell.versions.code) < marksIn(cell.versions.original)) foreign.before(unmarked);
+    else unmarked.remove();
     foreign.hidden = cell.versions.isOwn;
     restart.hidden = !cell.versions.isOwn;
   };
@@ -246,20 +242,12 @@ const adopt = (element, live) => {
   element.addEventListener("focusin", ({ target }) => target.matches("textarea, .cm-content") && warmUp(cell, live));
 };
 
-/* Give a listing an Edit button, which shows only on demand. A click in the code does the same, unless it selects text. */
-const offer = (cell) => {
-  const { element, listing, stored } = cell;
-  const edit = () => book.cells.open(element).field.focus();
-  listing.after(make("button", { className: "kernel-offer kernel-edit", onclick: edit }, "Edit"));
-  listing.addEventListener("click", ({ clientX, clientY }) => {
-    if (cell.live || !getSelection().isCollapsed) return;
-    const aim = document.caretPositionFromPoint?.(clientX, clientY);
-    const before = new Range();
-    before.setStart(listing, 0);
-    if (aim && listing.contains(aim.offsetNode)) before.setEnd(aim.offsetNode, aim.offset);
-    const position = before.toString().length;
-    book.cells.open(element).field.setSelectionRange(position, position);
-    edit();
+/* Give a listing an Edit button, which shows only on demand, and a dial a button that computes it in the kernel. */
+const offer = ({ element, stored }) => {
+  book.cells.offerToEdit(element, "kernel-offer kernel-edit", (position) => {
+    const { field } = book.cells.open(element);
+    if (position !== undefined) field.setSelectionRange(position, position);
+    field.focus();
   });
   if (stored?.querySelector(".ds-dial")) {
     stored.append(make("button", { className: "kernel-offer kernel-link", onclick: () => book.cells.open(element).run() }, "Try any value"));

@@ -28,6 +28,8 @@ book.cells = (() => {
     return name && [...book.listings].some(([other, code]) => isAbove(other) && definition.test(code)) ? name : undefined;
   };
   const LONG_RUN_MILLISECONDS = 10_000;
+  const LONG_RUN = "This has been running for over 10 seconds, so it may be in an endless loop. Press “Stop” to end it.";
+  const SLOW_CHECK = "The check is still running. It can take a minute in a browser, unless your edit has an endless loop.";
   const CONTROLS = `<button>Run</button> <button hidden>Play the network</button> <button hidden>Stop</button> <button hidden>Reset</button>
     <button hidden>Earlier version</button> <span role="status">You can edit this code and run it here.</span>
     <div aria-live="polite"></div>`;
@@ -36,6 +38,27 @@ book.cells = (() => {
   const reveal = (cell) => {
     cell.dispatchEvent(new Event("beforematch", { bubbles: true }));
     for (let part = cell.querySelector(".cell_input"); part; part = part.parentNode.closest("details")) part.open = true;
+  };
+  /* Return a button that scrolls to a cell. */
+  const pointTo = (cell, words) => {
+    const onclick = () => {
+      reveal(cell);
+      cell.scrollIntoView({ block: "center" });
+    };
+    return Object.assign(document.createElement("button"), { className: "kernel-link", textContent: words, onclick });
+  };
+  /* Give a cell an Edit button that calls `edit`. A click in the code does so too, with its position, unless it selects text. */
+  const offerToEdit = (cell, className, edit) => {
+    const listing = cell.querySelector(".cell_input pre");
+    listing.after(Object.assign(document.createElement("button"), { className, textContent: "Edit", onclick: () => edit() }));
+    listing.addEventListener("click", ({ clientX, clientY }) => {
+      if (opened.has(cell) || !getSelection().isCollapsed) return;
+      const aim = document.caretPositionFromPoint?.(clientX, clientY);
+      const before = new Range();
+      before.setStart(listing, 0);
+      if (aim && listing.contains(aim.offsetNode)) before.setEnd(aim.offsetNode, aim.offset);
+      edit(before.toString().length);
+    });
   };
   const labels = new Map();
   /* Put a quiet label above the result that a cell shows, in place of any other, and return it. Without words, remove it. */
@@ -69,8 +92,9 @@ book.cells = (() => {
 
   /* Make a cell editable and runnable as cell `number` of the page. `versions` holds its edit history. Shared code has a
    * different `owner`, and therefore a separate interpreter. A game resumes from the run `played`. If the code was written
-   * for a cell of an earlier release, `findOld` returns that cell, whose place the code then takes instead. */
-  const makeLive = (cell, number, versions, { owner, played, findOld }) => {
+   * for a cell of an earlier release, `findOld` returns that cell, whose place the code then takes instead. A cell of the
+   * chapter's `protocol` runs the chapter's check instead of itself; see protocol.js. */
+  const makeLive = (cell, number, versions, { owner, played, findOld, protocol }) => {
     const controls = document.createElement("div");
     controls.className = "live";
     controls.innerHTML = CONTROLS;
@@ -78,6 +102,12 @@ book.cells = (() => {
     const [runButton, play, stop, reset, earlier, status, answer] = controls.children;
     const printed = cell.querySelector(".cell_output"); // the stored output of the original code
     const say = (words) => (status.textContent = words);
+    if (protocol) {
+      runButton.textContent = "Run the check";
+      say("Change a line, and see whether the chapter's check notices.");
+    }
+    const inEditor = (code) => protocol?.shown(code) ?? code;
+    const written = () => protocol?.stored(field.value) ?? field.value;
     const kernel = () => (owner ? undefined : book.kernel);
     const needsKernel = Boolean(versions.kind);
     let old; // see matching.js
@@ -93,24 +123,26 @@ book.cells = (() => {
     const whole = (code) => (old ? code : (kernel()?.withEditsAbove(cell, code) ?? code));
     let told = ""; // a one-line summary of the current code's output
     let answered; // the code that produced the answer
-    const isAnswerOutOfDate = () => answer.hasChildNodes() && answered !== field.value;
+    const state = () => protocol?.state() ?? field.value;
+    const isAnswerOutOfDate = () => answer.hasChildNodes() && answered !== state();
 
-    /* Call a Python function on the current code, and return its result. If the call takes long, suggest stopping it. */
-    const ask = async (name, code, ...more) => {
+    /* Call a Python function in the interpreter of `caller`, and return its result. If that takes long, suggest stopping it. */
+    const call = async (name, values, caller) => {
       let timer;
       const progress = (words) => {
         say(words);
-        timer = setTimeout(() => say("This has been running for over 10 seconds, so it may be in an endless loop. Press “Stop” to end it."), LONG_RUN_MILLISECONDS);
+        timer = setTimeout(() => say(protocol ? SLOW_CHECK : LONG_RUN), LONG_RUN_MILLISECONDS);
       };
       stop.hidden = false;
-      say("Starting Python. This takes a few seconds the first time.");
+      say(book.python.isDownloaded ? "Starting Python…" : "Downloading Python, which takes about 16 MB the first time…");
       try {
-        return await book.python.ask(name, [code, book.page, context(), ...more], { say: progress, owner });
+        return await book.python.ask(name, values, { say: progress, owner: caller });
       } finally {
         clearTimeout(timer);
         stop.hidden = true;
       }
     };
+    const ask = (name, code, ...more) => call(name, [code, book.page, context(), ...more], owner);
     /* Replace the output with whatever `produce` shows for the current code, and scroll to it. */
     const respond = async (place, produce) => {
       try {
@@ -119,13 +151,14 @@ book.cells = (() => {
         return say(error.message);
       }
       if (isBusy()) return say("Another cell is still running. Wait for it, or press its “Stop” button.");
-      if (printed) printed.hidden = true;
+      if (printed && place === answer) printed.hidden = true; // A figure stays until its board is ready.
       answer.replaceChildren();
       game.close();
       label(cell);
-      answered = field.value;
+      answered = state();
       try {
-        await produce(answered);
+        await produce(field.value);
+        if (printed && game.isOpen) printed.hidden = true;
         const { top, bottom } = cell.getBoundingClientRect();
         if (top < innerHeight && bottom > 0) (game.isOpen ? place : answer).scrollIntoView({ block: "nearest" }); // unless the reader has scrolled away
       } catch (error) {
@@ -146,7 +179,7 @@ book.cells = (() => {
       }
       if (code === field.value) told = book.share.gist(answer);
     };
-    const run = (options) => respond(answer, (code) => showOutput(code, options));
+    const run = (options) => respond(answer, (code) => (protocol ? protocol.check(call) : showOutput(code, options)));
     const showBoard = async (code) => {
       const level = JSON.parse(await ask("game.cell_to_board.ask", whole(code), "level", "", isDrawn()));
       if (level.error) {
@@ -155,7 +188,7 @@ book.cells = (() => {
         return;
       }
       say("");
-      game.open(level, book.game.source({ code: whole(code), number: context(), owner, isDrawn: isDrawn(), stop }));
+      await game.open(level, book.game.source({ code: whole(code), number: context(), owner, isDrawn: isDrawn(), stop }));
     };
     /* Append the results of the slower analysis once they are ready. */
     const lookBack = async () => {
@@ -172,17 +205,17 @@ book.cells = (() => {
     const openBoard = () => respond(table, showBoard);
     play.onclick = openBoard;
     const listing = cell.querySelector(".cell_input pre");
-    const field = book.editor(needsKernel ? standIn(listing) : listing, { run, leave: () => runButton.focus() });
+    const field = book.editor(needsKernel ? standIn(listing) : listing, { run, leave: () => runButton.focus(), inEditor });
 
     const more = book.share.menu({
       say,
       link: () => (game.isOpen ? link(game.run) : book.link.write("a", { ...shared(), said: told })),
       words: () => (game.isOpen ? book.share.gist(table) : told),
       picture: () => answer.querySelector("figure svg") ?? table.querySelector(".db-diagram > svg"),
-      code: () => (needsKernel ? field.value : whole(field.value)),
+      code: () => (needsKernel ? written() : whole(field.value)),
       context: async () => old ?? (await book.released.sandbox())[number],
       needsKernel,
-      changes: () => new Map([...changes(), [page[number].original, field.value]]),
+      changes: () => new Map([...changes(), [page[number].original, written()]]),
       findOld: () => lookForOld().then(() => old),
     });
     answer.before(more);
@@ -193,13 +226,14 @@ book.cells = (() => {
       reset.hidden = !isChanged(versions);
       earlier.hidden = !versions.earlier.length;
       if (printed) printed.hidden = isChanged(versions) || answer.hasChildNodes() || game.isOpen;
-      if (kernel() && page.includes(versions)) kernel().mark();
+      if (protocol) protocol.mark();
+      else if (kernel() && page.includes(versions)) kernel().mark();
       else if (isAnswerOutOfDate()) markOutOfDate(cell);
       else label(cell);
     };
     const followOld = () => lookForOld().then(follow, () => {}); // The next run reports any failure.
     const show = (code, words) => {
-      field.value = code;
+      field.value = inEditor(code);
       field.dispatchEvent(new Event("input"));
       answer.replaceChildren();
       game.close();
@@ -210,7 +244,7 @@ book.cells = (() => {
     field.addEventListener("input", () => {
       told = "";
       if (status.textContent === "Done.") say("");
-      if (field.value !== versions.code) versions.edit(field.value);
+      if (field.value !== inEditor(versions.code)) versions.edit(written());
       follow();
     });
 
@@ -249,8 +283,8 @@ book.cells = (() => {
   const opened = new Map();
   const versionsOf = (cell) => page[every.indexOf(cell)];
   /* Make a cell live for the reader's own code. It may be one that the page has lost. */
-  const add = (cell, versions, findOld) => {
-    opened.set(cell, makeLive(cell, every.indexOf(cell), versions, { findOld }));
+  const add = (cell, versions, findOld, protocol) => {
+    opened.set(cell, makeLive(cell, every.indexOf(cell), versions, { findOld, protocol }));
     book.kernel?.adopt(cell, opened.get(cell));
   };
   /* Give one of the book's cells an editor, unless it has one, and return its controls. */
@@ -281,5 +315,5 @@ book.cells = (() => {
       if (!isBoard(cell)) (live.includes(cell) || isChanged(page[number]) || page[number].hasChanged ? open : makePlayable)(cell);
     });
   }
-  return { all: cells, originals, versions: page, makeLive, add, open, opened, versionsOf, reveal, label, markOutOfDate, markChanges };
+  return { all: cells, originals, versions: page, makeLive, add, open, opened, versionsOf, reveal, pointTo, offerToEdit, label, markOutOfDate, markChanges };
 })();

@@ -76,12 +76,13 @@ book.editor = (() => {
   const longCode = new URL("long_code.js", document.currentScript.src);
 
   /* Overlay a `pre` with a transparent textarea, which provides undo, selection and screen reader support, and return it.
-   * Jupyter's shortcuts call `run`, and Escape calls `leave`. `field.mark` highlights lines until the next edit or call. */
-  return (pre, { run, leave }) => {
+   * Jupyter's shortcuts call `run`, and Escape calls `leave`. `field.mark` highlights lines until the next edit or call.
+   * `inEditor` returns the part of the code that can be edited. */
+  return (pre, { run, leave, inEditor = (code) => code }) => {
     const shown = document.createElement("span");
     shown.append(...pre.childNodes);
     const field = document.createElement("textarea");
-    field.value = shown.textContent.trim();
+    field.value = inEditor(shown.textContent.trim());
     if (shown.querySelector(".short-caption, .listing-mark")) shown.replaceChildren(...coloured(field.value), "\n"); // Show it whole.
     book.splitLines(shown);
     field.spellcheck = false;

@@ -27,11 +27,12 @@ book.game = (() => {
     in(place, { run = "", link }) {
       let game;
       return {
+        /* Return a promise that is fulfilled once the board is ready. */
         open(level, source) {
           // A dot marks the steps that are still to come, so a figure's run opens as a replay from its start.
           const steps = String(run) || (level.drawn && `.${level.drawn}`);
           game = dsBoard.play(place, level, { source, link, run: steps });
-          game.queue.then(() => place.querySelector(".db-toggle, button.db-letter, button")?.focus({ preventScroll: true }));
+          return game.queue.then(() => place.querySelector(".db-toggle, button.db-letter, button")?.focus({ preventScroll: true }));
         },
         close() {
           run = this.run;

@@ -16,6 +16,7 @@ book.python = (() => {
     };</script>`;
   let running; // the current interpreter's frame, message port and owner
   let asked; // the callbacks of the pending request
+  let isDownloaded = false;
   let thinking = []; // the callbacks of pending background requests, oldest first
 
   const fetched = async (name, sum, options) => {
@@ -58,6 +59,7 @@ book.python = (() => {
     document.body.append(frame);
     try {
       const files = await load();
+      isDownloaded = true;
       const program = new Blob([files["pyodide.asm.js"], "\n", files["pyodide.js"], "\n", files["worker.js"]]);
       await ready;
       port.onmessage = ({ data }) => {
@@ -79,7 +81,11 @@ book.python = (() => {
     get isBusy() {
       return Boolean(asked);
     },
-    /* Start the interpreter. Shared code gets a separate one, isolated from the reader's code. */
+    /* Whether this page has fetched Python's files. */
+    get isDownloaded() {
+      return isDownloaded;
+    },
+    /* Start the interpreter. Shared code gets a separate one, isolated from the reader's code, and so does each check. */
     start(owner = "reader") {
       if (running && running.owner !== owner && !asked) end();
       if (!running) start(owner);

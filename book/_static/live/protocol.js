@@ -1,0 +1,88 @@
+/* On a published site, let the reader edit a chapter's protocol and run its check. See book/protocol_check.py for the design.
+ * A kernel runs any cell, so this script does nothing under `make read`. */
+"use strict";
+if (!book.server && location.protocol !== "file:") {
+  const MARK = /^(?:(?:from|import) .*\n+)*@listing\(.*\n(?=(?:@.*\n)*(?:class|def) (\w+))/gm; // with any imports above it
+  const DEFINITION = /^(?:@.*\n)*(?:class|def) (\w+)/gm;
+  const { versionsOf, opened, label } = book.cells;
+  const chapter = [...book.listings.keys()];
+  const editable = chapter.filter((cell) => cell.matches(".in_protocol"));
+  const isCheck = (cell) => cell.matches(".tag_protocol-check");
+  const codeOf = (cell) => (editable.includes(cell) ? versionsOf(cell).code : book.listings.get(cell));
+  const isEdited = (cell) => codeOf(cell) !== book.listings.get(cell);
+
+  /* The editor leaves out the lines that connect a listing to the library, but an edit is stored and run with them. */
+  const marksOf = (cell) => [...book.listings.get(cell).matchAll(MARK)].map(([text, name]) => ({ text, name }));
+  const withoutMarks = (cell, code) => marksOf(cell).reduce((rest, { text }) => rest.replace(text, ""), code);
+  const withMarks = (cell, code) => {
+    const marks = marksOf(cell);
+    return code.replace(DEFINITION, (header, name) => {
+      const place = marks.findIndex((mark) => mark.name === name);
+      return place < 0 || header.includes("@listing(") ? header : marks.splice(place, 1)[0].text + header;
+    });
+  };
+  /* Make an error count the lines of a cell as its editor does. A caret below the line keeps its column. */
+  const renumbered = (html, cell) =>
+    html.replace(/\bLine (\d+):/, (words, line) => {
+      const above = codeOf(cell).split("\n").slice(0, line).join("\n");
+      return words.replace(line, withoutMarks(cell, above).split("\n").length).padEnd(words.length);
+    });
+
+  /* Mark the verdicts that an edit has made out of date, and the book's results below an edit. */
+  const mark = () => {
+    for (const [place, cell] of editable.entries()) {
+      const live = opened.get(cell);
+      const showsStored = cell.querySelector(".cell_output")?.hidden === false;
+      if (live?.isAnswerOutOfDate()) book.cells.markOutOfDate(cell);
+      else if (showsStored && isCheck(cell) && editable.slice(0, place).some(isEdited)) label(cell, "The book's result, without your edits.");
+      else label(cell);
+    }
+  };
+
+  /* Each check has an owner of its own, and therefore a new interpreter, which starts while the reader types if Python is here. */
+  let nextOwner = Symbol();
+  const warmUp = () => book.python.isDownloaded && book.python.start(nextOwner);
+
+  /* Run the checks from a cell onwards, with every edit on the page, and show the verdict below that cell. */
+  const check = async (cell, ask) => {
+    const live = opened.get(cell);
+    const upToLastCheck = chapter.slice(0, chapter.findLastIndex(isCheck) + 1);
+    const cells = upToLastCheck.map((each, place) => [book.listings.get(each), codeOf(each), isCheck(each) && place >= chapter.indexOf(cell)]);
+    const owner = nextOwner;
+    nextOwner = Symbol();
+    const [html, number] = JSON.parse(await ask("book.protocol_check.answer", [JSON.stringify(cells), book.page], owner));
+    const faulty = chapter[number];
+    book.showAnswer(live.answer, faulty ? renumbered(html, faulty) : html);
+    live.say("");
+    const other = editable.find((each) => each !== cell && isEdited(each));
+    if (faulty === cell) live.markError();
+    else if (faulty) live.status.append("The error is in another cell.", " ", book.cells.pointTo(faulty, "Show that cell"));
+    if (other && other !== faulty) live.status.append(" ", "You have edited another cell too.", " ", book.cells.pointTo(other, "Show that cell"));
+  };
+
+  const open = (cell) => {
+    if (!opened.has(cell)) {
+      cell.querySelector(".offer-to-edit")?.remove();
+      const protocol = {
+        shown: (code) => withoutMarks(cell, code),
+        stored: (code) => withMarks(cell, code),
+        state: () => JSON.stringify(editable.map(codeOf)),
+        check: (ask) => check(cell, ask),
+        mark,
+      };
+      book.cells.add(cell, versionsOf(cell), async () => undefined, protocol);
+      opened.get(cell).field.addEventListener("input", warmUp);
+    }
+    return opened.get(cell);
+  };
+
+  for (const cell of editable) {
+    const edit = (position = 0) => {
+      const caret = withoutMarks(cell, book.listings.get(cell).slice(0, position)).length;
+      open(cell).field.setSelectionRange(caret, caret);
+      open(cell).field.focus();
+    };
+    if (isEdited(cell) || versionsOf(cell).hasChanged) open(cell);
+    else book.cells.offerToEdit(cell, "offer-to-edit", edit);
+  }
+}

@@ -1,0 +1,146 @@
+"""A published page checks the reader's edits of a protocol, in a Python that has only the browser's packages."""
+
+from __future__ import annotations
+
+import json
+import re
+import subprocess
+import sys
+from html import unescape
+from pathlib import Path
+from shutil import unpack_archive
+
+import pytest
+
+from book._ext.page_scripts import CHECK_CLASS, DRAWN_CLASS, is_drawn, protocol_cells
+from tests.repository import NOTEBOOKS, ROOT, code_cells, read
+from tests.test_listing import CARELESS, IMPORTS, REPLICA
+from tools.bundle_python import pack
+
+PAGE = """import sys
+sys.path.insert(0, sys.argv[1])
+from distlib.browser import cells
+cells.prepare()
+from book import protocol_check
+print(protocol_check.answer(sys.stdin.read(), "page"))"""
+CHAPTERS = {path.relative_to(ROOT / "chapters").with_suffix("").as_posix(): read(path) for path in NOTEBOOKS}
+CHECKED = [name for name, notebook in CHAPTERS.items() if any(
+    "protocol-check" in cell["metadata"].get("tags", ()) for cell in notebook["cells"]
+)]  # fmt: skip
+
+VOTING = f"{IMPORTS}import numpy as np\nfrom distlib import claim\nnewest = np.zeros(3)"
+VOTING_CHECK = """claim("reads are fresh", checked=explore(
+    vote.register(replicas=2, read=2, write=1, ann=(2, 1, "read")), record_history=True,
+    always={"linearizable": vote.is_linearizable}, stop_at_violation=True))"""
+ECHO = """from distlib import claim
+Ping = message("Ping", "")
+
+@dataclass(frozen=True)
+class Echo(Node):
+    count: int = 0
+
+    def on_start(self, saved):
+        return self, (Send("a", Ping()),)
+
+    def on_ping(self, source):
+        return replace(self, count=min(self.count + 1, 1)), ()"""
+ECHO_CHECK = """found = explore({"a": Echo(), "b": Echo()}, stop_at_violation=True,
+                always={"once": lambda world: world.nodes["a"].count < 2})
+claim("a duplicate has no effect", checked=found)
+claim("it is deterministic", predicted=0, simulated=Echo().count)
+claim("it starts at zero", checked=[Echo().count == 0, True])"""
+
+
+@pytest.fixture(scope="module")
+def packed(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    folder = tmp_path_factory.mktemp("page")
+    pack(folder / "distlib.zip")
+    unpack_archive(folder / "distlib.zip", folder)
+    return folder
+
+
+def checked(folder: Path, *cells: tuple[str, str, bool]) -> tuple[str, int | None]:
+    """Run a check in a new interpreter, as a page does. Return the verdict, and the cell that has an error."""
+    command = [sys.executable, "-I", "-S", "-c", PAGE, str(folder)]
+    page = subprocess.run(command, input=json.dumps(cells), encoding="utf-8", capture_output=True, check=False)
+    assert page.returncode == 0, page.stderr
+    html, faulty = json.loads(page.stdout)
+    return unescape(html), faulty
+
+
+def tagged(name: str) -> tuple[list[str], list[set[str]]]:
+    """Return the code of a chapter's cells, and the classes that they have in its page."""
+    cells = code_cells(CHAPTERS[name])
+    classes = [{f"tag_{tag}" for tag in cell["metadata"].get("tags", ())} for cell in cells]
+    drawn = [{DRAWN_CLASS} if is_drawn(cell) else set() for cell in cells]
+    return ["".join(cell["source"]).strip() for cell in cells], [*map(set.union, classes, drawn)]
+
+
+@pytest.mark.parametrize("name", CHAPTERS)
+def test_a_finished_protocol_has_a_check_and_cells_to_edit(name: str) -> None:
+    text = "\n".join("".join(cell["source"]) for cell in CHAPTERS[name]["cells"] if cell["cell_type"] == "markdown")
+    if name in CHECKED or re.search(r"^#+ The finished ", text, re.MULTILINE):
+        sources, classes = tagged(name)
+        assert name in CHECKED, "Tag the check that follows the finished protocol `protocol-check`."
+        assert any(CHECK_CLASS not in classes[place] for place in protocol_cells(sources, classes)), (
+            "The check needs no listing, and no open cell that defines a class or a function."
+        )
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("name", CHECKED)
+def test_a_protocol_check_passes_in_the_browsers_python(packed: Path, name: str) -> None:
+    # The comment makes each editable cell count as edited, so a listing has to run too.
+    sources, classes = tagged(name)
+    editable = protocol_cells(sources, classes)
+    cells = [
+        (source, f"{source}\n# edited" if place in editable else source, CHECK_CLASS in classes[place])
+        for place, source in enumerate(sources)
+    ]
+    verdict, _ = checked(packed, *cells)
+    assert verdict.startswith("<pre>The book's code is in force.\n✓ "), verdict[:2000]
+    assert "ds-answer-" not in verdict, verdict[:2000]
+
+
+def test_an_edited_listing_fails_the_check_and_its_counterexample_is_drawn(packed: Path) -> None:
+    verdict, _ = checked(
+        packed, (VOTING, VOTING, False), (REPLICA, CARELESS, False), (VOTING_CHECK, VOTING_CHECK, True)
+    )
+    assert verdict.startswith('<pre>Your edit of Replica.on_store is in force.\n✗ "linearizable" fails')
+    assert verdict.count("in force") == verdict.count("<svg") == 1
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "told", "faulty"),
+    [
+        ("min(self.count + 1, 1)", "self.count + 1", 'Your edit of Echo.on_ping is in force.\n✗ "once" fails', None),
+        ("min(self.count + 1, 1)", "1", "✓ it starts at zero: checked yes\nThe check found no fault", None),
+        ("int = 0", "int = 1", "Your edit of Echo is in force.\n✗ it is deterministic: predicted 0, simulated 1", None),
+        ("+ 1, 1)", "+ one, 1)", "is in force.\nLine 12: return replace(", 0),
+        ("source):", "source)", "SyntaxError", 0),
+    ],
+    ids=["violation", "harmless", "disagreement", "error", "syntax"],
+)
+def test_a_protocol_in_the_notebooks_own_cells_can_be_edited(
+    packed: Path, old: str, new: str, told: str, faulty: int | None
+) -> None:
+    verdict, cell = checked(packed, (ECHO, ECHO.replace(old, new), False), (ECHO_CHECK, ECHO_CHECK, True))
+    assert told in verdict
+    assert cell == faulty
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "remedy"),
+    [
+        ("class Replica", "class Mine", "Keep the name `Replica`"),
+        ("def on_store", "def on_stor", "Put `on_store` back"),
+    ],
+    ids=["class", "method"],
+)
+def test_an_edit_that_the_check_would_ignore_is_refused(packed: Path, old: str, new: str, remedy: str) -> None:
+    edited = REPLICA.replace(old, new).removeprefix(REPLICA.splitlines(keepends=True)[0] if "class" in old else "")
+    verdict, cell = checked(
+        packed, (VOTING, VOTING, False), (REPLICA, edited, False), (VOTING_CHECK, VOTING_CHECK, True)
+    )
+    assert verdict.startswith(f"<pre>This edit wasn't applied.\n{remedy}")
+    assert cell == 1
