@@ -138,7 +138,8 @@ class Check:
         if not self.failure:
             doubts = [f"The check never calls {name}, so it says nothing about that edit." for name in self._uncalled()]
             doubts = doubts or ([NO_PROOF] if self._changes() else [])
-            verdict = self._verdict("\n".join([self.ticks.getvalue().rstrip(), *doubts]))
+            ticks = self.ticks.getvalue().rstrip().replace("\n  ", " ")  # The page wraps them to its own width.
+            verdict = self._verdict("\n".join([ticks, *doubts]))
             return "".join([verdict, *self.figures, self._printed()])
         is_drawn = any("Space-time diagram" in figure for figure in self.figures)
         pictures = [*self.figures, "" if is_drawn else self.counterexample]
@@ -280,7 +281,10 @@ SCALAR_NUMPY = SimpleNamespace(ndim=_dimensions, asarray=_as_array, all=bool, bo
 
 def _display(*values: object) -> None:
     for value in values:
-        (show if isinstance(value, Shown) else print)(value)
+        if isinstance(value, Shown):
+            show(value)
+        else:
+            print(value)
 
 
 def _counterexample(search: Any) -> str:

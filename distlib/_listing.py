@@ -140,7 +140,8 @@ def warn_if_unmarked(cell: str, notebook: dict[str, Any]) -> None:
                 is_ours = isinstance(original, type) and original.__module__.startswith("distlib.")
                 if is_ours and vars(original).keys() & functions_in(node).keys():
                     is_excerpt = not node.bases and len(node.body) == len(functions_in(node))
-                    is_unmarked |= is_excerpt or checksums(node)[""] == checksums(definition_of(original))[""]
+                    has_header = checksums(node)[""] == checksums(definition_of(original))[""]
+                    is_unmarked |= is_excerpt or (has_header and bool(ast.get_docstring(node)))  # A draft has none.
     if is_unmarked:
         print("Without its @listing line, this cell doesn't change the library. Put that line back to make an edit.")
 

@@ -161,7 +161,7 @@ def protocol_cells(sources: Sequence[str], classes: Sequence[Set[str]]) -> list[
         statement.cell
         for check in checks
         for statement in needs(sources[:check], sources[check])
-        if isinstance(statement.tree, ast.ClassDef | ast.FunctionDef) or "tag_protocol" in classes[statement.cell]
+        if isinstance(statement.tree, ast.ClassDef | ast.FunctionDef)
     }
     left_out = {"tag_hide-input", "tag_hide-cell", "tag_solution", "tag_experiment"}
     chosen = {*checks, *listings, *(place for place in definitions if not classes[place] & left_out)}

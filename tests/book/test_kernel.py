@@ -67,6 +67,9 @@ def test_an_edited_listing_reaches_the_check_below_it_and_reset_restores_the_boo
     tab.press(listing, "Reset")
     assert re.fullmatch(r"✓(?!.*Your edit).*", tab.run(check), re.DOTALL)
     assert server.kernels() == kernels
+    assert page.locator(".offer-to-edit").count() == 0  # which is for pages without a kernel
+    tab.change(listing, "@listing", "# @listing")
+    expect(page.get_by_text("Without its @listing line")).to_be_visible()
 
 
 def test_a_page_at_rest_has_few_buttons_and_a_click_opens_an_editor(server, tab, page):
