@@ -41,6 +41,7 @@ FOR_EVERY_CHAPTER = (
     "tests/book/test_every_page.py",
     "tests/book/test_pages.py",
     "tests/browser/test_cells.py",
+    "tests/browser/test_protocol_check.py",
     "tests/controls/test_controls.py",
     "tests/experiments/test_bets.py",
     "tests/experiments/test_sweep.py",
