@@ -84,7 +84,7 @@ class Deleted(Message):
 
 @dataclass(frozen=True)
 class Reader(Node):
-    """A stateless cache-aside client, which queries the database and fills the cache after a miss."""
+    """A stateless client, which queries the database and fills the cache after a miss."""
 
     def on_start(self, saved):
         return self, (Send("cache", Get()),)
@@ -121,7 +121,7 @@ class Cache(Node):
         return self.keep(value)
 
     def keep(self, value):
-        timer = (SetTimer("expired", (self.time_to_live,) * 2),) if self.time_to_live else ()
+        timer = (SetTimer("expired", self.time_to_live),) if self.time_to_live else ()
         return replace(self, value=value), timer
 
     def on_timer(self, expired):

@@ -1,0 +1,14 @@
+"""Edit a listing, and run a chapter only as far as its protocol check. `edit` would run every later claim too."""
+
+from tests.experiments.editing import cells_of, run_edited
+from tests.repository import ROOT, code_cells, read
+
+
+def check_after_edit(chapter, old, new):
+    """Replace some code that is in exactly one cell, and run the claims up to the last cell tagged `protocol-check`."""
+    sources, _ = cells_of(chapter)
+    cells = code_cells(read(ROOT / "chapters" / f"{chapter}.ipynb"))
+    last = max(number for number, cell in enumerate(cells) if "protocol-check" in cell["metadata"].get("tags", ()))
+    (edited,) = (number for number, source in enumerate(sources) if old in source)
+    sources[edited] = sources[edited].replace(old, new)
+    return run_edited(sources[: last + 1], edited)
