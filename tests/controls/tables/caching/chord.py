@@ -6,8 +6,11 @@ from tests.controls.mistakes import Patch, Swap, Without
 CONTROLS = {
     "lookup": [
         Patch(ChordNode.on_find, "self.fingers[0]", "self.fingers[-1]", breaks="right owner"),
+        Patch(ChordNode.on_find, "between(key, here, successor)", "True", breaks="right owner"),
     ],
     "stabilization": [
+        Patch(RingMember.on_predecessor, " and self.is_closer(node)", "", breaks="no member skipped"),
+        Patch(RingMember.on_predecessor, "(notify,)", "()", breaks="ring is correct"),
         Swap("RingMember", "AdoptsAnyNode", breaks="no member skipped"),
         Without("RingMember.on_timer: set timer", breaks="ring is correct"),
     ],
