@@ -4,6 +4,7 @@ import numpy as np
 import pytest
 
 from tests.experiments.editing import edit, experiment
+from tests.experiments.protocol_check import check_after_edit
 
 CHAPTER = "file_systems/sharding"
 
@@ -33,3 +34,8 @@ def test_an_experiment_that_could_not_finish_its_first_run_says_what_to_change()
 )
 def test_the_simulated_reads_follow_the_numbers_in_the_model(old, new):
     assert edit(CHAPTER, old, new).agrees
+
+
+def test_installing_a_duplicate_take_loses_a_write():
+    guard = "if move <= self.copy.move:\n            return self, (ack,)"
+    assert '"nothing lost" fails' in check_after_edit(CHAPTER, guard, "").text
