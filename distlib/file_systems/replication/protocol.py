@@ -144,7 +144,8 @@ class Broker(Node):
     def on_copy(self, primary, epoch, log):
         if (epoch, len(log)) < (self.epoch, len(self.log)):
             return self, ()  # a stale message
-        node = replace(self, epoch=epoch, log=log, in_sync=EMPTY, joining=EMPTY, acked=Map())
+        standby = replace(self, in_sync=EMPTY, joining=EMPTY, acked=Map())
+        node = replace(standby, epoch=epoch, log=log)
         forced = self.flush or epoch > self.epoch
         return node, (Save(node.disk(), forced), Send(primary, Copied(epoch, len(log))))
 
@@ -160,12 +161,16 @@ class Broker(Node):
     def acknowledge(self):
         if len(self.in_sync) < self.min_in_sync:
             return ()
-        high_watermark = min(self.acked.get(broker, 0) for broker in self.in_sync | self.joining)
-        return tuple(Send("producer", Written(record)) for record in self.log[:high_watermark])
+        awaited = self.in_sync | self.joining
+        high_watermark = min(self.acked.get(broker, 0) for broker in awaited)
+        committed = self.log[:high_watermark]
+        return tuple(Send("producer", Written(record)) for record in committed)
 
     def on_lead(self, controller, epoch, in_sync, life):  # `life` is an incarnation number
-        if epoch == self.epoch and self.in_sync:  # a reminder: even without writes, others must catch up
-            return self, tuple(Send(other, Copy(epoch, self.log)) for other in self.others if other not in in_sync)
+        if epoch == self.epoch and self.in_sync:
+            # A reminder: even without writes, the other brokers must catch up.
+            behind = [other for other in self.others if other not in in_sync]
+            return self, tuple(Send(other, Copy(epoch, self.log)) for other in behind)
         if epoch <= self.epoch or life != self.incarnation:
             return self, ()  # a stale message
         node = replace(self, epoch=epoch, in_sync=in_sync, joining=EMPTY, acked=Map())
@@ -238,7 +243,8 @@ class Controller(Node):
     def change(self, in_sync, lost=EMPTY):
         epoch, primary, before, eligible, incarnations = self.view
         removed = (before | eligible) - in_sync - lost
-        eligible = removed if self.track_eligible and len(in_sync) < self.min_in_sync else EMPTY
+        is_below_minimum = len(in_sync) < self.min_in_sync
+        eligible = removed if self.track_eligible and is_below_minimum else EMPTY
         primary = primary if primary in in_sync else min(in_sync)
         node = replace(self, view=View(epoch + 1, primary, in_sync, eligible, incarnations))
         return node, node.announce()
@@ -246,7 +252,8 @@ class Controller(Node):
     def on_back(self, broker, life):  # `life` is its new incarnation number
         if life <= self.view.lives[broker]:
             return self, ()  # a stale message
-        node = replace(self, view=self.view._replace(lives=self.view.lives | {broker: life}))
+        lives = self.view.lives | {broker: life}
+        node = replace(self, view=self.view._replace(lives=lives))
         restarted = frozenset({broker})
         return node.change(self.without(broker) or restarted, lost=restarted)
 
