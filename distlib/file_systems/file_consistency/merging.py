@@ -24,7 +24,7 @@ class File:
     lines: Map = Map()  # the text of each line, keyed by (position, device, update number)
 
     def write(self, device, place, text):
-        """Return a new version of the file in which `device` has written `text` at position `place`."""
+        """Return a new version, in which `device` has written `text` at `place`."""
         number = self.seen.get(device, 0) + 1
         replaced = {line for line in self.lines if line[0] == place}
         lines = self.lines - replaced | {(place, device, number): text}

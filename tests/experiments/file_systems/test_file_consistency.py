@@ -6,6 +6,7 @@ import pytest
 from distlib import simulate
 from distlib.file_systems import file_consistency as fc
 from tests.experiments.editing import edit, experiment
+from tests.experiments.protocol_check import check_after_edit
 
 CHAPTER = "file_systems/file_consistency"
 
@@ -17,9 +18,9 @@ def test_a_rush_at_lunchtime_loses_more_updates_than_the_model_predicts():
     assert lunchtime.marks == "✗"
 
 
-@pytest.mark.parametrize("workload", ["term=45, reads_per_second=10", "term=600, reads_per_second=3"])
-def test_the_miss_ratio_holds_for_leases_that_cover_many_reads(workload):
-    assert edit(CHAPTER, "term=10, reads_per_second=1", workload).agrees
+def test_deleting_the_test_of_the_version_loses_a_dish():
+    guard = "if version != self.version:\n            return self.reject(editor)"
+    assert '"nothing lost" fails' in check_after_edit(CHAPTER, guard, "").text
 
 
 @pytest.mark.parametrize(
