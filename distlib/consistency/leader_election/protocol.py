@@ -143,7 +143,8 @@ class Disk(Node):
         done = Send(worker, Written(token))
         if token == self.written:
             return self, (done,)  # a duplicate
-        node = replace(self, count=count, newest=token, written=token, writes=self.writes + 1)
+        writes = self.writes + 1
+        node = replace(self, count=count, newest=token, written=token, writes=writes)
         return node, (Save(node), done)
 
     def label(self):
@@ -165,7 +166,8 @@ class Worker(Node):
         return node.ask("lock", Acquire(node.done)) if node.done < node.jobs else (node, ())
 
     def ask(self, whom, message):
-        return replace(self, asks=(whom, message)), (Send(whom, message), SetTimer("again", AGAIN))
+        node = replace(self, asks=(whom, message))
+        return node, (Send(whom, message), SetTimer("again", AGAIN))
 
     def on_timer(self, name):
         if name == "again":
@@ -173,7 +175,8 @@ class Worker(Node):
         return self.ask("disk", Write(self.token, name + 1))
 
     def waits_for(self, kind, token):
-        return self.asks is not None and isinstance(self.asks[1], kind) and token == self.token
+        is_waiting = self.asks is not None and isinstance(self.asks[1], kind)
+        return is_waiting and token == self.token
 
     def on_granted(self, lock, token, last=0):
         if self.asks != ("lock", Acquire(last)):
@@ -183,7 +186,8 @@ class Worker(Node):
     def on_count(self, disk, token, count):
         if not self.waits_for(Read, token):
             return self, ()
-        return replace(self, asks=None), (CancelTimer("again"), SetTimer(count, self.thinks))
+        node = replace(self, asks=None)
+        return node, (CancelTimer("again"), SetTimer(count, self.thinks))
 
     def on_written(self, disk, token):
         return self.go_on(token, self.done + 1)
@@ -195,7 +199,8 @@ class Worker(Node):
         if not self.waits_for(Read | Write, token):
             return self, ()
         node, effects = replace(self, done=done, asks=None).on_start(None)
-        return node, (CancelTimer("again"), Save(done), Send("lock", Release(token)), *effects)
+        release = Send("lock", Release(token))
+        return node, (CancelTimer("again"), Save(done), release, *effects)
 
     def label(self):
         if self.asks:

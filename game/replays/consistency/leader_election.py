@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from game.replays.script import Script, module
 
-AFTER = "cell-18"
+AFTER = "cell-15"
 
 
 def script() -> Script:
