@@ -37,7 +37,7 @@ class Coordinator(Message):
 
 @dataclass(frozen=True)
 class RingProcess(Node[Message, None]):
-    """A process in a single Chang-Roberts election, which sends only to its successor in the ring."""
+    """A process in a single Chang-Roberts election, which sends only to its successor."""
 
     number: int
     successor: str
@@ -82,7 +82,8 @@ class BullyProcess(Node[Message, str]):
             return self._call_election()
         if not self.suspects:
             return self, (Save("booted"),)
-        node, effects = self._win() if self.number == self.count - 1 else self._call_election()
+        is_next_in_line = self.number == self.count - 1
+        node, effects = self._win() if is_next_in_line else self._call_election()
         return node, (Save("booted"), *effects)
 
     def _call_election(self) -> Step[Self]:
@@ -93,7 +94,8 @@ class BullyProcess(Node[Message, str]):
         return replace(self, leader=None), (*calls, SetTimer("answer", _ANSWER_SECONDS))
 
     def _win(self) -> Step[Self]:
-        news = [Send(f"p{number}", Coordinator(self.number)) for number in range(1, self.number)]
+        lower = range(1, self.number)
+        news = [Send(f"p{number}", Coordinator(self.number)) for number in lower]
         return replace(self, leader=self.number), tuple(news)
 
     def on_election(self, source: str, candidate: int) -> Step[Self]:
@@ -106,7 +108,8 @@ class BullyProcess(Node[Message, str]):
         return self, (CancelTimer("answer"), SetTimer("coordinator", _COORDINATOR_SECONDS))
 
     def on_coordinator(self, source: str, leader: int) -> Step[Self]:
-        return replace(self, leader=leader), (CancelTimer("answer"), CancelTimer("coordinator"))
+        node = replace(self, leader=leader)
+        return node, (CancelTimer("answer"), CancelTimer("coordinator"))
 
     def on_timer(self, name: str) -> Step[Self]:
         return self._win() if name == "answer" else self._call_election()

@@ -70,7 +70,8 @@ class _Process(Node[Message, None]):
 
     def on_timer(self, name: str) -> Step[Self]:
         if name == "request":
-            return replace(self, state=_WANTED, waits_seconds=self.waits_seconds[1:]).acquire()
+            node = replace(self, state=_WANTED, waits_seconds=self.waits_seconds[1:])
+            return node.acquire()
         node, effects = replace(self, state=_RELEASED).release()
         return node, (*effects, *node._schedule())
 

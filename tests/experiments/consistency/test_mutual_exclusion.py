@@ -8,7 +8,7 @@ from distlib import explore
 from distlib.consistency import leader_election as mx
 from distlib.consistency.leader_election.mutual_exclusion import Exit, Reply, Voter, VotingProcess
 from distlib.node import Node, Send
-from tests.experiments.editing import edit, experiment
+from tests.experiments.editing import cells_of, edit, experiment, run_edited
 
 CHAPTER = "consistency/mutual_exclusion"
 
@@ -117,3 +117,11 @@ def test_a_process_that_reports_to_a_new_server_must_ignore_late_grants_from_the
     nodes["p1"] = asked
     found = explore(nodes, start={"p1": asked.acquire()}, messages="multiset", always=mx.exclusive)
     assert bool(found) == ignores_old_server
+
+
+def test_two_processes_enter_if_the_holder_does_not_defer():
+    sources, _ = cells_of(CHAPTER)
+    (edited,) = (number for number, source in enumerate(sources) if "self.state == _HELD or" in source)
+    sources[edited] = sources[edited].replace("self.state == _HELD or", "")
+    check = next(number for number in range(edited, len(sources)) if "claim(" in sources[number])
+    assert '✗ "mutual exclusion" fails' in run_edited(sources[: check + 1], edited).text
