@@ -90,7 +90,7 @@ class MemberServer(Server):
         return node, (*node.replicate(), *answers)
 
     def may_change(self):
-        """Return whether this server is the leader, has committed an entry in its term, and has no change pending."""
+        """Return whether it leads, has committed in its term, and has no change pending."""
         open_entries = self.between(self.commit_index + 1, self.last().index)
         (committed,) = self.between(self.commit_index, self.commit_index)
         is_open = any(isinstance(entry, Configuration) for entry in open_entries)

@@ -7,6 +7,14 @@ CONTROLS = {
     "competing-changes": [
         Patch(MemberServer.may_change, " and committed.place.term == self.term", "", breaks="nothing is lost"),
     ],
+    "two-changes": [
+        Patch(MemberServer.on_message, "node.know_members()", "node", breaks="peers are current"),
+        Patch(MemberServer.on_request, "len(changed) > 1 or ", "", breaks="any winner is safe"),
+        Patch(MemberServer.may_change, " and not is_open", "", breaks="any winner is safe"),
+    ],
+    "conflicting-snapshot": [
+        Patch(SnapshotServer.on_install_snapshot, " if self.has(place) else ()", "", breaks="terms never fall"),
+    ],
     "compaction": [
         Patch(
             SnapshotServer.commit,
@@ -55,6 +63,7 @@ CONTROLS = {
     ],
     "lease-pause": [
         Swap("ClockCheckingLeader", "Leader", breaks="no stale read"),
+        Edit("if now < self.expires:", "if True:", breaks="no stale read"),
     ],
     "join": [
         Patch(MemberServer.on_request, "len(changed) > 1 or ", "", breaks="any winner is safe"),
