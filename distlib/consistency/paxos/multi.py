@@ -45,7 +45,7 @@ class AcceptedSlot(Message):
 
 @dataclass(frozen=True)
 class LogAcceptor(Node[Message, "LogAcceptor"]):
-    """A Multi-Paxos acceptor, with one promise for the whole log and one accepted proposal per slot."""
+    """A Multi-Paxos acceptor, with one promise for the log and one proposal per slot."""
 
     promised: int = 0
     accepted: Map = Map()
@@ -59,10 +59,17 @@ class LogAcceptor(Node[Message, "LogAcceptor"]):
         node = replace(self, promised=ballot)
         return node, (Save(node), Send(leader, PromiseLog(ballot, self.accepted)))
 
-    def on_accept_slot(self, leader: str, ballot: int, slot: int, command: str) -> Step[Self]:
+    def on_accept_slot(
+        self,
+        leader: str,
+        ballot: int,
+        slot: int,
+        command: str,
+    ) -> Step[Self]:
         if ballot < self.promised:
             return self, ()
-        node = replace(self, promised=ballot, accepted=self.accepted | {slot: (ballot, command)})
+        accepted = self.accepted | {slot: (ballot, command)}
+        node = replace(self, promised=ballot, accepted=accepted)
         return node, (Save(node), Send(leader, AcceptedSlot(ballot, slot)))
 
 

@@ -6,7 +6,7 @@ import pytest
 from distlib import stress
 from distlib.consistency import paxos
 from distlib.node import SetTimer
-from tests.experiments.editing import cells_of, experiment
+from tests.experiments.editing import cells_of, experiment, run_edited
 
 CHAPTER = "consistency/paxos"
 
@@ -56,3 +56,11 @@ def test_retrying_leaders_finish_with_an_even_number_of_acceptors(retrying_leade
     all_done = {"all done": lambda world: all(leader.is_done() for leader in world.of(retrying_leader))}
     one_command = {"one command per slot": paxos.one_command_per_slot}
     assert stress(multi, crashes=[*multi], always=one_command, eventually=all_done, runs=15)
+
+
+def test_two_values_are_chosen_if_accepting_does_not_raise_the_promise():
+    sources, _ = cells_of(CHAPTER)
+    (edited,) = (number for number, source in enumerate(sources) if "promised=ballot, accepted=(" in source)
+    sources[edited] = sources[edited].replace("promised=ballot, accepted=(", "accepted=(")
+    check = next(number for number in range(edited, len(sources)) if "claim(" in sources[number])
+    assert '✗ "agreement" fails' in run_edited(sources[: check + 1], edited).text
