@@ -38,7 +38,7 @@ def test_searching_a_book_on_disk_for_a_term_finds_the_glossary(reader: Reader) 
 
 
 def test_the_next_button_steps_through_an_election(reader: Reader) -> None:
-    dial = reader.open("chapters/consistency/consensus.html").locator(".ds-dial", has_text="step")
+    dial = reader.open("chapters/consistency/consensus.html").locator("#an-election-step-by-step .ds-dial")
     for step in [*range(2, 9), 1]:
         dial.get_by_role("button", name="Next").click()
         assert dial.locator(".ds-value").inner_text() == str(step)
