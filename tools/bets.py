@@ -42,6 +42,9 @@ def waiting(cells: Iterable[Any], answer: str = ANSWER, hint: str = HINT, sequel
         if waits and cell.cell_type == "code":
             is_settled |= any(ASKED.search(output.get("text", "")) for output in cell.outputs)
             cell.outputs, cell.execution_count = [], None
+            cell.metadata.get("jupyter", {}).pop("outputs_hidden", None)
+            if not cell.metadata.get("jupyter"):
+                cell.metadata.pop("jupyter", None)
         elif is_settled:
             bets += 1
             if not cell.source.startswith(("## ", "### ")):

@@ -176,6 +176,13 @@ def test_a_claim_that_only_a_crash_satisfies_is_true_with_a_note(search, options
         assert ("only while a node was down" in words(found)) != works
 
 
+def test_a_search_that_stops_at_a_violation_does_not_blame_crashes_for_its_witness():
+    claims = {"sometimes": all_done, "always": lambda world: not (world.nodes["b"] is None and all_done(world))}
+    found = explore({"a": Worker(), "b": Worker(works=False)}, **claims, crashes=1, stop_at_violation=True)
+    assert found.violations
+    assert "only while a node was down" not in words(found)
+
+
 @both_searches
 @pytest.mark.parametrize(
     "about_a_crash",

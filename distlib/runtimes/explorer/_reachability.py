@@ -188,7 +188,8 @@ def _diagnose(search: Search, violated: set[str], unreached: dict[str, int | Non
         notes += _assumptions.why_unreachable(space, name, goal, unreached[name])
     for name, goal in unseen.items() if search.bound is None else ():
         notes += _assumptions.why_unreachable(space, name, goal, None)
-    notes += _assumptions.witnessed_by_crashes(search)
+    if not violated or search.bound is None:  # A search that was cut short may have missed a better witness.
+        notes += _assumptions.witnessed_by_crashes(search)
     held = {name: claim for name, claim in claims["always"].items() if name not in violated}
     yield from _assumptions.misread_messages(
         search, {"always": held, "sometimes": unseen, "eventually_possible": goals}
