@@ -6,6 +6,7 @@ shown. A message that is still in flight at the end of the figure is drawn with 
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable, Mapping, Sequence
 from collections.abc import Set as AbstractSet
 from dataclasses import dataclass, field
@@ -23,6 +24,7 @@ from distlib.runtimes.trace import Event, Kind
 
 WIDTH = 385.0  # pixels
 LINE = 15.0  # line height in pixels
+PHRASE_END = re.compile(r", (?![^([{]*[)\]}])")  # a comma outside brackets
 LETTER = 6.8  # average character width in pixels
 DISK, _ = sign(Event(0, 0.0, Kind.SAVE, ""))
 
@@ -111,8 +113,9 @@ class Sheet:
         return f"{self.stands(world, name)[0]}; on disk: {told(world.saved[name])}"
 
     def write(self, name: str, said: str, css: str = "") -> float:
-        """Write wrapped text on a node's lane, and return the y coordinate of the last line."""
-        lines = wrap(said, int((self.gap - 12) / LETTER))
+        """Write text on a node's lane, with each phrase on a new line, and return the y coordinate of the last line."""
+        room = int((self.gap - 12) / LETTER)
+        lines = [line for phrase in PHRASE_END.split(said) for line in wrap(phrase, room)]
         for number, line in enumerate(lines, 1):
             self.drawn.append(svg.text(self.lanes[name], self.y + number * LINE, line, f"ds-small ds-m {css}"))
         return self.y + len(lines) * LINE

@@ -39,3 +39,10 @@ def test_state_that_is_also_on_disk_is_shown_only_once() -> None:
 def test_protocol_text_is_escaped() -> None:
     assert "&lt;b&gt;" in DRAWN.html
     assert "<b>" not in DRAWN.html
+
+
+def test_each_phrase_of_a_state_starts_a_line_and_a_tuple_stays_whole():
+    world = World({"a": Bank()}, {"a": "term 3, token (1, 0)"}, ())
+    drawn = moment(world, Step("a", "waits"), world, BOOTED, ["a"], "A state.")
+    assert ">term 3</text>" in drawn.html
+    assert ">token (1, 0)</text>" in drawn.html

@@ -1,10 +1,11 @@
 """The controls of `chapters/fault_tolerance/recovery_points.ipynb`."""
 
-from distlib.fault_tolerance.recovery_points import OptimisticLogger, PessimisticLogger
+from distlib.fault_tolerance.recovery_points import OptimisticLogger, PessimisticLogger, propagate_rollback
 from tests.controls.mistakes import Patch, Swap
 from tests.controls.restarts import ignores_after_restart
 
 CONTROLS = {
+    "last-line": [Patch(propagate_rollback, "while orphans", "if orphans")],
     "pessimistic": [
         Swap("PessimisticLogger", OptimisticLogger, breaks="no orphan"),
         Patch(PessimisticLogger._write, "Save(log)", "Save(log, forced=False)", breaks="no orphan"),
