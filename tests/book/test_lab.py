@@ -154,7 +154,7 @@ def test_a_stored_notebook_shows_its_figures_although_it_is_untrusted(browser, a
     reader = Reader(browser, address, "light", DESK)
     page = reader.page
     page.goto(address.replace("/?", "/lab/tree/downloaded.ipynb?"))
-    figure = cell(page, "spacetime(found").locator(".jp-OutputArea:not(:has(.jp-mod-trusted)) img.ds-drawing").first
+    figure = cell(page, "spacetime(without").locator(".jp-OutputArea:not(:has(.jp-mod-trusted)) img.ds-drawing").first
     expect(figure).not_to_have_js_property("naturalWidth", 0)
     reader.context.close()
 

@@ -131,7 +131,7 @@ def test_a_search_for_a_standard_term_leads_to_the_chapter_that_teaches_it(reade
 CHINESE_SECTIONS = {
     "反例": "tools.html#model-checking-explore",
     "指数退避": "background.html#exponential-backoff-and-jitter",
-    "因果一致性": "consistency/broadcast.html#causal-consistency",
+    "因果一致性": "consistency/consistency_models.html#causal-consistency-gives-up-the-single-sequence",
     "读修复": "consistency/voting.html#the-write-back",
     "日志压缩": "consistency/raft_in_practice.html#log-compaction",
     "时钟漂移": "consistency/timestamps.html#clock-synchronization",
