@@ -30,7 +30,7 @@ from distlib import claims
 from distlib._listing import ListingError, checksums, functions_in, mark_of
 from distlib.browser import cells as sandbox
 from distlib.browser.translation import in_its_language
-from distlib.figures.figure import Shown, show, taken
+from distlib.figures.figure import taken
 from distlib.figures.svg import escape
 from distlib.runtimes._steps import listed
 
@@ -79,7 +79,7 @@ class Check:
         self.called = _watch_calls()
         notebook = sys.modules["__main__"] = ModuleType("__main__")
         self.names = vars(notebook)
-        self.names["display"] = _display
+        self.names["display"] = sandbox._display
         exec(sandbox.TAUGHT, self.names)
         self._claim = claims.claim
         vars(claims).update(claim=self.claim, np=SCALAR_NUMPY, get_ipython=lambda: None)
@@ -277,14 +277,6 @@ def _as_array(result: object) -> SimpleNamespace:
 
 SCALAR_NUMPY = SimpleNamespace(ndim=_dimensions, asarray=_as_array, all=bool, bool_=bool, number=float)
 """As much of numpy as `claim` uses if none of its results is a sequence of samples."""
-
-
-def _display(*values: object) -> None:
-    for value in values:
-        if isinstance(value, Shown):
-            show(value)
-        else:
-            print(value)
 
 
 def _counterexample(search: Any) -> str:

@@ -31,7 +31,7 @@ from distlib import _hooks, _listing
 from distlib.analysis.explore import OwnExploration, about
 from distlib.browser.game import Game
 from distlib.browser.translation import _board_words_of, in_its_language, words_of
-from distlib.figures.figure import Shown
+from distlib.figures.figure import Shown, show, taken
 from distlib.figures.spacetime import spacetime
 from distlib.figures.svg import escape
 from distlib.runtimes._mistakes import _explained
@@ -171,7 +171,9 @@ def answer(code: str, page: str, number: int | str) -> str:
     reader = sys.modules["reader"] = ModuleType("reader")  # dataclasses look up the module that defines them
     before = TAUGHT + above
     linecache.cache[ABOVE] = len(before), None, before.splitlines(keepends=True), ABOVE  # so that it can be shown
-    exec(compile(before, ABOVE, "exec"), vars(reader))
+    vars(reader)["display"] = _display
+    with taken():  # The cells above have shown their figures already.
+        exec(compile(before, ABOVE, "exec"), vars(reader))
     last.clear()
     printed = StringIO()
     parts: list[str] = []
@@ -283,6 +285,15 @@ def run(code: str, names: dict[str, Any], file: str = FILE) -> list[str]:
 def told(error: Exception) -> str:
     """Format an error as HTML, with the reader's line, the message and a collapsed list of the preceding steps."""
     return _error(error, FILE)
+
+
+def _display(*values: object) -> None:
+    """Stand in for the function that IPython gives every notebook."""
+    for value in values:
+        if isinstance(value, Shown):
+            show(value)
+        else:
+            print(value)
 
 
 def _error(error: Exception, file: str) -> str:
