@@ -178,7 +178,7 @@ def answer(code: str, page: str, number: int | str) -> str:
     printed = StringIO()
     parts: list[str] = []
     note = ""
-    with redirect_stdout(printed):
+    with redirect_stdout(printed), taken() as displayed:
         try:
             try:
                 parts += run(code, vars(reader))
@@ -189,6 +189,7 @@ def answer(code: str, page: str, number: int | str) -> str:
             parts += run(after, vars(reader), file="what tries it")
         except Exception as error:
             parts.append(told(error))
+    parts[:0] = [figure.html for figure in displayed]
     drawn, said = picture(), printed.getvalue()
     if said.rstrip():
         parts.insert(0, _printed(said.rstrip()))

@@ -221,6 +221,12 @@ def test_truncated_output_says_how_much_was_omitted(packed: Path) -> None:
     assert re.fullmatch(r"<pre>first \.+\n\[4,011 characters omitted\]\n\.+ last</pre>", answer)
 
 
+def test_display_shows_a_figure_as_in_a_notebook(packed):
+    code = "from distlib import table\nif True:\n    display(table([[1]], ['one'], 'A table.'))"
+    (answer,) = answers(packed, (code, "transactions/two_phase_commit", 0))
+    assert answer.count("<figure") == 1
+
+
 def test_the_book_builds_even_if_pyodide_cannot_start(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     (tmp_path / MEMORY).write_bytes(b"of an older book")
     remember(tmp_path)  # there is no Pyodide in this folder
