@@ -15,13 +15,6 @@ class UnbufferedReceiver(links.Receiver):
         return (self if number in self.delivered else replace(self, delivered=(*self.delivered, number))), effects
 
 
-class OneShotSender(links.Sender):
-    """Never retransmits."""
-
-    def transmit(self, number):
-        return super().transmit(number)[:1]
-
-
 CONTROLS = {
     "at-most-once": [
         Swap("CarefulBank", "Bank", breaks="taken once"),
@@ -39,7 +32,8 @@ CONTROLS = {
     "reliable-link": [
         Swap("Receiver", UnbufferedReceiver, breaks="once and in order"),
         Patch(links.Receiver.on_packet, "while (expected", "if (expected", breaks="all delivered"),
-        Swap("Sender", OneShotSender, breaks="all delivered"),
+        Patch(links.Sender.transmit, "Packet(number)), timer", "Packet(number)),", breaks="all delivered"),
+        Patch(links.Receiver.on_packet, "return self, (ack,)", "return self, ()", breaks="all acknowledged"),
     ],
     "long-link": [
         Patch(
