@@ -113,7 +113,7 @@ def sidebar(chapter: Page, width: int) -> Iterator[Locator]:
     yield links
     if width == PHONE_WIDTH:
         chapter.keyboard.press("Escape")
-        chapter.locator("#pst-primary-sidebar-modal").wait_for(state="hidden")
+        links.wait_for(state="hidden")  # The list is still sliding over the top bar after its dialog has closed.
 
 
 def test_the_sidebar_shows_the_parts_and_their_chapters_and_nothing_else(sidebar: Locator) -> None:
