@@ -10,7 +10,8 @@ from distlib import explore
 from distlib.consistency import leader_election as le
 from distlib.consistency.leader_election.protocol import Written
 from distlib.node import Save, Send
-from tests.experiments.editing import cells_of, experiment, run_edited
+from tests.experiments.editing import experiment
+from tests.experiments.protocol_check import check_after_edit
 
 CHAPTER = "consistency/leader_election"
 
@@ -102,8 +103,4 @@ def test_without_fencing_an_idempotent_write_must_also_be_harmless_when_it_is_la
 
 
 def test_an_update_is_lost_if_a_read_does_not_record_its_token():
-    sources, _ = cells_of(CHAPTER)
-    (edited,) = (number for number, source in enumerate(sources) if "newest=token)" in source)
-    sources[edited] = sources[edited].replace("newest=token)", ")")
-    check = next(number for number in range(edited, len(sources)) if "claim(" in sources[number])
-    assert '✗ "nothing lost" fails' in run_edited(sources[: check + 1], edited).text
+    assert '✗ "nothing lost" fails' in check_after_edit(CHAPTER, "newest=token)", ")").text

@@ -8,7 +8,8 @@ from distlib import explore
 from distlib.consistency import leader_election as mx
 from distlib.consistency.leader_election.mutual_exclusion import Exit, Reply, Voter, VotingProcess
 from distlib.node import Node, Send
-from tests.experiments.editing import cells_of, edit, experiment, run_edited
+from tests.experiments.editing import edit, experiment
+from tests.experiments.protocol_check import check_after_edit
 
 CHAPTER = "consistency/mutual_exclusion"
 
@@ -120,8 +121,4 @@ def test_a_process_that_reports_to_a_new_server_must_ignore_late_grants_from_the
 
 
 def test_two_processes_enter_if_the_holder_does_not_defer():
-    sources, _ = cells_of(CHAPTER)
-    (edited,) = (number for number, source in enumerate(sources) if "self.state == _HELD or" in source)
-    sources[edited] = sources[edited].replace("self.state == _HELD or", "")
-    check = next(number for number in range(edited, len(sources)) if "claim(" in sources[number])
-    assert '✗ "mutual exclusion" fails' in run_edited(sources[: check + 1], edited).text
+    assert '✗ "mutual exclusion" fails' in check_after_edit(CHAPTER, "self.state == _HELD or", "").text

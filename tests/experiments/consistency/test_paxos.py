@@ -6,7 +6,8 @@ import pytest
 from distlib import stress
 from distlib.consistency import paxos
 from distlib.node import SetTimer
-from tests.experiments.editing import cells_of, experiment, run_edited
+from tests.experiments.editing import cells_of, experiment
+from tests.experiments.protocol_check import check_after_edit
 
 CHAPTER = "consistency/paxos"
 
@@ -59,8 +60,4 @@ def test_retrying_leaders_finish_with_an_even_number_of_acceptors(retrying_leade
 
 
 def test_two_values_are_chosen_if_accepting_does_not_raise_the_promise():
-    sources, _ = cells_of(CHAPTER)
-    (edited,) = (number for number, source in enumerate(sources) if "promised=ballot, accepted=(" in source)
-    sources[edited] = sources[edited].replace("promised=ballot, accepted=(", "accepted=(")
-    check = next(number for number in range(edited, len(sources)) if "claim(" in sources[number])
-    assert '✗ "agreement" fails' in run_edited(sources[: check + 1], edited).text
+    assert '✗ "agreement" fails' in check_after_edit(CHAPTER, "promised=ballot, accepted=(", "accepted=(").text
