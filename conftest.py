@@ -67,6 +67,8 @@ def pytest_configure(config: pytest.Config) -> None:
     profiles = TemporaryDirectory(ignore_cleanup_errors=True)
     config.add_cleanup(profiles.cleanup)
     os.environ["IPYTHONDIR"] = profiles.name
+    # Each kernel imports a debugger, which would print a warning about breakpoints among the results.
+    os.environ.setdefault("PYDEVD_DISABLE_FILE_VALIDATION", "1")
     # nbval passes the folders of `--cov` to each kernel, which has another working directory.
     if sources := getattr(config.option, "cov_source", None):
         config.option.cov_source = [str(Path(each).resolve()) if os.path.isdir(str(each)) else each for each in sources]
