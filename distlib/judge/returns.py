@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Sequence
+from collections import Counter
+from collections.abc import Collection, Hashable, Iterable, Sequence
 from dataclasses import replace
 from decimal import Decimal
 from math import inf
@@ -14,7 +15,7 @@ from distlib.judge.reading.operations import Record
 from distlib.node import Outcome
 
 FEW_ADDS: Final = 3
-"""If more adds than this all return 0, or all return 1, that number is an acknowledgement."""
+"""A client might get the same stale total from this many adds, although none of them is lost."""
 
 Changes = dict[int, Operation]
 """Operations whose results will be checked, by their places in the history."""
@@ -47,16 +48,26 @@ def with_returns(
 def _totals(done: dict[int, Record], operations: Sequence[Operation], meaning: str | None) -> list[Changes]:
     """Give each add its new total, for each total that the adds may return."""
     adds = {at: record for at, record in done.items() if record.f == "add" and type(record.got) in (int, Decimal)}
-    results = {add.got for add in adds.values()}
-    is_echo = all(add.got == add.call.get("value") and "result" not in add.answer for add in adds.values())
-    is_acknowledgement = len(adds) == 1 or (len(adds) > FEW_ADDS and results in ({0}, {1}))
-    is_acknowledgement |= len(results) > 1 and all(add.got == add.asked for add in adds.values())
-    if is_echo or (is_acknowledgement and not meaning):
+    has_amounts = any(add.asked != 1 or add.call.get("value") is not None for add in adds.values())
+    is_echo = has_amounts and all(add.got == add.asked and "result" not in add.answer for add in adds.values())
+    if is_echo or (not meaning and _are_acknowledgements(adds.values(), done.values())):
         return []
     return [
         {at: replace(operations[at], result=add.got + add.asked * (total == "old")) for at, add in adds.items()}
         for total in ([meaning] if meaning else ["new", "old"])
     ]
+
+
+def _are_acknowledgements(adds: Collection[Record], done: Iterable[Record]) -> bool:
+    """Return whether the adds only ever return 0, 1 or their amounts, and a read checks many of one client's adds.
+
+    A counter that loses every add returns the same numbers, so only a later read can rule that out.
+    """
+    if {add.got for add in adds} not in ({0}, {1}) and any(add.got != add.asked for add in adds):
+        return False
+    last_read = {record.key: record.invoked for record in done if record.f == "read" and record.got is not None}
+    checked = Counter((add.process, add.key) for add in adds if (add.completed or inf) < last_read.get(add.key, -inf))
+    return max(checked.values(), default=0) > FEW_ADDS
 
 
 def _counts(records: Sequence[Record], operations: Sequence[Operation], meaning: str | None) -> Changes:
