@@ -56,6 +56,37 @@ def test_a_chinese_name_survives_every_encoding(saved, encoding):
     assert read_text(saved("北京,30\nOslo,40\n".encode(encoding))) == "北京,30\nOslo,40\n"
 
 
+@pytest.mark.parametrize(
+    ("names", "encoding", "called"),
+    [
+        ("ア,ヂ", "cp932", "Shift JIS"),
+        ("ＤＢ１,ｄｂ１", "cp932", "Shift JIS"),
+        ("竹1", "cp932", "Shift JIS"),
+        ("竹1,ＤＢ２", "cp932", "Shift JIS"),
+        ("東京,東京\u3000", "cp932", "Shift JIS"),
+        ("四1", "cp950", "Big5"),
+        ("Сервер1,сервер1", "cp1251", "Windows-1251"),
+        ("Łódź1,łódź-01", "cp1250", "Windows-1250"),
+    ],
+)
+def test_a_file_is_refused_if_its_encoding_decides_which_names_are_equal(saved, names, encoding, called):
+    with pytest.raises(ValueError, match=f"may be in {called}.* Save it as UTF-8"):
+        read_text(saved(f"{names},1\n".encode(encoding)))
+
+
+@pytest.mark.parametrize(
+    "names",
+    ["Zürich,ZÜRICH", "État|état|café|1", "didn’t start,Didn’t start", "30 µs,5 °C", "«\xa0l’index\xa0»", "1º,1ª,São"],
+)
+def test_western_text_that_is_valid_in_another_encoding_is_read(saved, names):
+    assert read_text(saved(names.encode("cp1252"))) == names
+
+
+def test_chinese_text_that_is_valid_in_another_encoding_is_read(saved):
+    names = "机房A,机房b,衢州１号\u3000主库"
+    assert read_text(saved(names.encode("gb18030"))) == names
+
+
 @pytest.mark.parametrize("content", [100 * struct.pack("<IQIq", 10, 13, 4096, -1), b"a\0b\0c\n"], ids=len)
 def test_a_binary_stream_keeps_its_bytes(saved, content):
     assert streamed(saved(content)) == content

@@ -32,6 +32,16 @@ UNSUPPORTED: Final = {
 }
 """The first bytes of files that people pass by mistake, and what to tell them."""
 
+_JAPANESE = ("Shift JIS", "cp932", rb"[\x81-\x9f]")
+_CYRILLIC = ("Windows-1251", "cp1251", rb"[\xe0-\xff]{4}|\A[^\xa1-\xbf]*\Z")
+_TRADITIONAL_CHINESE = ("Big5", "cp950", rb"[\xa4-\xbf][@-~]")
+_CENTRAL_EUROPEAN = ("Windows-1250", "cp1250", rb"[\x8c\x8f\xa3\xa5\xaf\xbc]")
+LOOKALIKES: Final = {
+    "cp1252": (_JAPANESE, _CYRILLIC, _TRADITIONAL_CHINESE, _CENTRAL_EUROPEAN),
+    "gb18030": (_JAPANESE, _CYRILLIC),
+}
+"""The encodings that can be mistaken for one that we read, each with its name, its codec and bytes typical of it."""
+
 
 def read_text(path: str | Path, max_bytes: int | None = None) -> str:
     """Return the text of a file, as `opened` and `decode` read it. `max_bytes` limits its decompressed size."""
@@ -52,7 +62,26 @@ def decode(content: bytes) -> str:
     encoding = _encoding_of(content)
     if encoding is None or "\0" in (text := content.decode(encoding)):
         raise ValueError("the file isn't text in a known encoding. Save it as UTF-8 text or CSV")
+    if encoding in LOOKALIKES:
+        _refuse_lookalikes(content, encoding)
     return plain_lines(text)
+
+
+def _refuse_lookalikes(content: bytes, encoding: str) -> None:
+    """Raise a ValueError if another plausible encoding would split the words differently, or make other ones equal."""
+    words = b" ".join({*re.findall(rb"[\x80-\xff][@-\xff]*", content)})  # A character's second byte is never below "@".
+    as_read = _numbered(words.decode(encoding, "replace"))
+    for name, other, typical in LOOKALIKES[encoding]:
+        with suppress(UnicodeDecodeError):
+            if re.search(typical, words) and _numbered(words.decode(other)) != as_read:
+                raise ValueError(f"the file may be in {name}, which would change the names in it. Save it as UTF-8")
+
+
+def _numbered(text: str) -> list[int | str]:
+    """Return a text's separators, and a number for each word, which is the same for words that differ only in case."""
+    numbers: dict[str, int] = {}
+    parts = re.split(r"([ \u3000\d_|\\\[\]{}])", text.lower())
+    return [part if at % 2 else numbers.setdefault(part, len(numbers)) for at, part in enumerate(parts)]
 
 
 def _encoding_of(content: bytes) -> str | None:

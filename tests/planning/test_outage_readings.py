@@ -180,7 +180,6 @@ DOUBTFUL = {
     "a slash": ("web1/db1,1,3; db2,5,6", "one server or several", [0, 120]),
     "a space": ("db1.example.org mail.example.org,1,3", "one server or several", [0, 120]),
     "a conjunction": ("ash and elm,1,3", "one server or several", [0, 120]),
-    "Shift JIS as Windows-1252": ("竹1".encode("cp932").decode("cp1252") + ",1,3", "one server or several", [120, 0]),
     "two clusters": ("cluster,node,start,end; east,n1,@10,@14; west,n1,@11,@12", "Row 2: 'n1' occurs", [0, 60]),
     "two columns of hosts": ("Host 1,Host 2,start,end; db1,db2,@10,@11", "any of the columns", [0, 0, 60]),
 }

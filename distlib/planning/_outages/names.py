@@ -25,7 +25,6 @@ _PLACEHOLDERS = {"", "-", "none", "null", "nan", "<na>", "n/a", "\\n"}
 _CONJUNCTIONS = {"and", "&", "+", "/"}
 _BRACKETS = re.compile(r"[(\[{（][^()\[\]{}（）]*[)\]}）]")
 _SEPARATORS = {"whole": "(?!)", "commas": r"[,;|\r\n]", "spaces": r"[,;|\r\n]|\s(?![\s\0])"}
-_GARBLED_BAR = re.compile(r"[ƒ„‡‰Š‹ŒŽ‘’“”•–—]\|")  # half a Shift JIS character, if it was read as Windows-1252
 _LABELLED = re.compile(r"([^()\[\]]+)(?:\(|\s\[)([^()\[\]]+)[)\]][^()\[\]]*")
 _RANGE = re.compile(r"(.*\D)(\d+) ?(?:-|–|\.\.|to) ?(\1)?(\d+)")
 _HOST_LIST = re.compile(r"([^\s\[]+)\[(\d+(?:(?:-|, ?)\d+)*)\](\S*)")  # as Slurm writes it
@@ -214,7 +213,7 @@ def _other_splits(cells: Collection[str]) -> Iterator[tuple[str, str, bool]]:
         is_in_brackets = cell[:1] not in "[{(" and any(
             name.partition("[")[0] not in _hide_brackets(cell.lower()) for name in names
         )
-        if len(names) > 1 and (not is_plain_list or is_in_brackets or _GARBLED_BAR.search(cell)):
+        if len(names) > 1 and (not is_plain_list or is_in_brackets):
             yield "whole", cell, False
         for name in names:
             if (found := _RANGE.fullmatch(name)) and (found[3] or found[1] in prefixes):
