@@ -67,6 +67,8 @@ _LINE_OF_CODE = re.compile(r"(Line \d+:) ")
 _BETWEEN_SENTENCES = re.compile(r"(?<=[.?]) (?=[A-Z])")
 _AFTER_SENTENCE = re.compile(r"(?<=[.?]) (?=[A-Z`]|[a-z]\d)")
 """Also matches before a sentence that starts with code or with a node's name."""
+_LONE_WORD = re.compile(r"(?<![\w.`'-])[a-z]+(?![\w.`'(=-])", re.ASCII)
+"""Matches a lowercase word that isn't part of a longer name, or of code."""
 
 
 def general(text: str) -> tuple[str, list[str]]:
@@ -335,6 +337,8 @@ def in_an_answer(words: Words, text: str) -> str | None:
     said, final = words.say(text), re.fullmatch(r"Final state: (.+)\.", text)
     if said is None and final and (lanes := _in_lanes(words, final[1].split(", "))):
         return words.table["Final state: {states}."].format(states="；".join(lanes))
+    if said is None and text.endswith("。"):  # The chapter's code is translated, but the library's names aren't.
+        return spaced(_LONE_WORD.sub(lambda word: words.table.get(word[0], word[0]), text))
     return said
 
 

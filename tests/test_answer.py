@@ -310,6 +310,12 @@ def test_a_final_state_is_translated_lane_by_lane():
     assert said == "最终状态：磁盘：计数 1，写入 2 次；ann：写 2、读。"
 
 
+def test_a_sentence_from_translated_code_gets_the_translations_of_the_names_in_it():
+    words = Words({"coordinator": "协调者", "cache": "缓存", "cake": "蛋糕"})
+    assert in_an_answer(words, "coordinator 已提交，清单却是 [cake]。") == "协调者已提交，清单却是 [蛋糕]。"
+    assert in_an_answer(words, "ann 读了 cache-1 和 `self.cache`。") == "ann 读了 cache-1 和 `self.cache`。"
+
+
 def test_a_handler_that_never_returns_is_named_with_its_line():
     def on_take(self, customer):
         return never_returns(self, customer)
