@@ -12,7 +12,7 @@ _CONFIRMATIONS = range(100_001)
 
 @domain(share=(0, 1), confirmations=_CONFIRMATIONS)
 def nakamoto_probability(share: float, confirmations: int) -> float:
-    """Return Nakamoto's approximation of `double_spend_probability`, in which the attacker's progress is Poisson.
+    """Return Nakamoto's estimate of the probability of a double spend, taking the attacker's progress as Poisson.
 
     Examples
     --------

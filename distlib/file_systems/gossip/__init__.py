@@ -31,7 +31,7 @@ from distlib.file_systems.gossip.swim import Member, Status
 __all__ = [
     "Crdt", "LwwRegister", "Member", "Monger", "OrSet", "Pull", "PurgingReplica", "ROUND", "RULES", "Replica",
     "State", "Status", "Tag", "all_delivered", "all_know", "compare_trees", "deletion", "exercises",
-    "failed_probes", "false_suspicion_probability", "group", "indirect_probe", "merkle_tree", "mongers", "never_hear",
+    "failed_probes", "group", "indirect_probe", "merkle_tree", "mongers", "never_hear",
     "replicas", "shoppers", "stays_deleted", "still_susceptible", "strong_convergence",
     "two_writers",
 ]  # fmt: skip
