@@ -200,8 +200,11 @@ def _caveats(tree: ast.AST) -> set[int]:
     calls = [node for node in ast.walk(tree) if isinstance(node, ast.Call)]
     wanted = [call for call in calls if re.match(r"print\(f?.The model|ValueError\(", ast.unparse(call))]
     results = [part for node in ast.walk(tree) if isinstance(node, ast.Return | ast.Lambda) for part in ast.walk(node)]
+    returned = {part.id for part in results if isinstance(part, ast.Name)}
+    assignments = [node for node in ast.walk(tree) if isinstance(node, ast.Assign)]
+    results += [one.value for one in assignments if ast.unparse(one.targets[0]) in returned]
     strings = [part for part in results if isinstance(part, ast.JoinedStr | ast.Constant)]
-    sentences = [part for part in strings if re.search(r"\w\}? \S+ .*\.['\"]$", ast.unparse(part))]
+    sentences = [part for part in strings if re.search(r"\w\}? \S+ .*\.( \{\w+\})?['\"]$", ast.unparse(part))]
     return {id(string) for string in (*sentences, *(argument for call in wanted for argument in call.args))}
 
 

@@ -44,6 +44,12 @@ def test_a_translation_cannot_change_what_code_does() -> None:
         in_code('print(f"{one} of 3")', {"{one} of 3": "3 个中有 {two} 个"}.get, "1 of 3")
 
 
+def test_a_returned_message_is_translated_with_the_sentence_that_it_takes_from_a_variable():
+    source = 'def explain():\n    ending = "The run ends here."\n    return f"All writes have stalled. {ending}"\n'
+    said = {"The run ends here.": "执行到此结束。", "All writes have stalled. {ending}": "写入都停了。{ending}"}
+    assert all(chinese in in_code(source, said.get, "") for chinese in said.values())
+
+
 def test_comments_are_translated_in_code_that_is_only_shown() -> None:
     shown = "```sh\n# ask first\nwait --until ready  # then write\n```"
     said = {"ask first": "先问", "then write": "再写"}
