@@ -67,6 +67,8 @@ LEFT_OUT = [
     "@jupyterlab/cell-toolbar-extension:plugin",  # It covers the text, and fails on cells that aren't rendered yet.
     "jupyterlab-myst",  # An environment from an earlier release may have it. It breaks links, and formulas in folds.
 ]
+# `make site` installs this extension, which fails outside JupyterLite. JupyterLab loads it even if it is disabled.
+LITE_KERNEL = "@jupyterlite/pyodide-kernel-extension"
 # Every kernel runs this at startup, so that a failed claim prints a message instead of stopping the notebook.
 SESSION = {"InteractiveShellApp": {"extensions": ["distlib.claims"]}}
 FOLDING = "from distlib.figures._folding import Folding as _Folding\n_Folding(get_ipython()).label = {label!r}\n"
@@ -215,6 +217,12 @@ def leave_out_live_views(model: dict[str, Any], **_: Any) -> None:
                     output["data"].pop(WIDGET_VIEW, None)
 
 
+def without_lite_kernel(_handler: object, page: dict[str, Any]) -> dict[str, Any]:
+    """Return the configuration of JupyterLab's page without JupyterLite's kernel."""
+    extensions = [extension for extension in page["federated_extensions"] if extension["name"] != LITE_KERNEL]
+    return page | {"federated_extensions": extensions}
+
+
 def write_settings(folder: Path) -> None:
     """Write the configuration for JupyterLab and its kernels, and set the environment variables that point to it."""
     for name, settings in {
@@ -282,6 +290,7 @@ def _serve(workbook: Path, options: list[str]) -> None:
         *options,
     ])  # fmt: skip
     server.contents_manager.register_pre_save_hook(leave_out_live_views)
+    server.web_app.settings["page_config_hook"] = without_lite_kernel
     if server.base_url == path:
         server.web_app.add_handlers(".*", [(login.OutsideSecretPath(path, token), login.Signpost)])
     address = server.connection_url.replace(path, "/")

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import re
 import shutil
 import subprocess
@@ -112,6 +113,21 @@ def test_a_reader_can_run_edit_save_and_reopen_a_chapter(browser: Browser, addre
     # On a busy machine, JupyterLab warns that its own startup is slow.
     assert [told for told in reader.complaints if "to activate" not in told] == []
     reader.context.close()
+
+
+def test_jupyterlab_does_not_load_the_kernel_that_make_site_installs(browser, address, tmp_path):
+    name = "@jupyterlite/pyodide-kernel-extension"
+    extension = tmp_path / "workbook/.jupyter/data/labextensions" / name
+    extension.mkdir(parents=True)
+    package = {"name": name, "version": "1.0.0", "jupyterlab": {"_build": {"load": "a.js", "extension": "./a"}}}
+    (extension / "package.json").write_text(json.dumps(package), "utf-8")
+    with browser.new_context() as context:
+        page, requested = context.new_page(), []
+        page.on("request", lambda request: requested.append(request.url))
+        page.goto(address)
+        expect(page.get_by_role("menuitem", name="Run", exact=True)).to_be_visible(timeout=60_000)
+    assert any("/extensions/anywidget/" in url for url in requested)
+    assert [url for url in requested if name in url] == []
 
 
 def test_a_link_shows_its_section_on_the_first_click(browser, address, tmp_path) -> None:
