@@ -42,6 +42,7 @@ COMMENT = re.compile(r"(?<!\S)(# |-- )(.+)")
 FORMULA_WORDS = re.compile(r"(?<!_)(?<!_\{)(\\text\{ *)([a-z][^{}]*?)(?= *\}(?!_))")
 """Matches the words in a formula, except for its symbols: subscripts, words that have one, and capitalized names."""
 LITERAL = re.compile(r'(f?(?:"""|"))([^"\\\n]*)("""|")(\s*)')
+SENTENCE = re.compile(r"""(\w\}? \S+ .*\.( \{\w+\})?|[A-Z]\w+ \S+ .*\?)['"]$""")
 LISTING = re.compile(r'<div class="highlight.*?</pre>', re.DOTALL)
 REMARK = re.compile(
     r'(?<=<span class="c1">)(# *)([^<]+)()'
@@ -126,7 +127,7 @@ def in_markdown(
 
 
 def in_code(source: str, say: Say, shown: str, defined: Mapping[str, bool] | None = None) -> str:
-    """Translate comments, property names, and strings that appear in the notebook's output.
+    """Translate comments, property names, sentences, and other strings that appear in the notebook's output.
 
     `defined` is the result of `_defined_strings` for the whole notebook, if the code is one of its cells. Raise a
     ValueError if a translation would change the code's behaviour.
@@ -142,7 +143,7 @@ def in_code(source: str, say: Say, shown: str, defined: Mapping[str, bool] | Non
         if string.key is not None and string.key not in defined:
             continue  # The dictionary is the library's, so its keys are in English.
         # A dictionary's key is translated wherever it occurs, because any of those places may look it up.
-        is_read = string.is_caveat or (isinstance(string.node, ast.Constant) and defined[str(string.node.value)])
+        is_read = string.is_message or (isinstance(string.node, ast.Constant) and defined[str(string.node.value)])
         segment = source[string.begin : string.end]
         text = "".join(part[2] for part in LITERAL.finditer(segment))
         is_plain = re.fullmatch(f"(?:{LITERAL.pattern})+", segment)
@@ -164,7 +165,7 @@ class _String(NamedTuple):
     end: int
     key: str | None
     is_prose: bool
-    is_caveat: bool
+    is_message: bool
     is_docstring: bool
 
 
@@ -180,7 +181,7 @@ def _comments(source: str) -> list[tuple[int, str]]:
 def _strings_in(source: str) -> list[_String]:
     """Return the strings in some code. A build goes through each cell several times."""
     tree, lines = ast.parse(source), source.encode().splitlines(keepends=True)
-    lookups, caveats, documenting = _lookups(tree), _caveats(tree), docstrings(tree)
+    lookups, messages, documenting = _lookups(tree), _messages(tree), docstrings(tree)
 
     def position(row: int, byte: int | None) -> int:
         return len(b"".join([*lines[: row - 1], lines[row - 1][:byte]]).decode())
@@ -190,21 +191,16 @@ def _strings_in(source: str) -> list[_String]:
         begin = position(node.lineno, node.col_offset)
         end = position(node.end_lineno or node.lineno, node.end_col_offset)
         found.append(
-            _String(node, begin, end, lookups.get(id(node)), is_prose, id(node) in caveats, id(node) in documenting)
+            _String(node, begin, end, lookups.get(id(node)), is_prose, id(node) in messages, id(node) in documenting)
         )
     return found
 
 
-def _caveats(tree: ast.AST) -> set[int]:
-    """Return the IDs of the warnings, refusals and returned sentences that only a reader's edit may bring out."""
+def _messages(tree: ast.Module) -> set[int]:
+    """Return the IDs of the sentences, warnings and refusals, which a reader's edit may bring out."""
     calls = [node for node in ast.walk(tree) if isinstance(node, ast.Call)]
     wanted = [call for call in calls if re.match(r"print\(f?.The model|ValueError\(", ast.unparse(call))]
-    results = [part for node in ast.walk(tree) if isinstance(node, ast.Return | ast.Lambda) for part in ast.walk(node)]
-    returned = {part.id for part in results if isinstance(part, ast.Name)}
-    assignments = [node for node in ast.walk(tree) if isinstance(node, ast.Assign)]
-    results += [one.value for one in assignments if ast.unparse(one.targets[0]) in returned]
-    strings = [part for part in results if isinstance(part, ast.JoinedStr | ast.Constant)]
-    sentences = [part for part in strings if re.search(r"\w\}? \S+ .*\.( \{\w+\})?['\"]$", ast.unparse(part))]
+    sentences = [string for string, _ in _strings(tree) if SENTENCE.search(ast.unparse(string))]
     return {id(string) for string in (*sentences, *(argument for call in wanted for argument in call.args))}
 
 

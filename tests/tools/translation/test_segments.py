@@ -50,6 +50,11 @@ def test_a_returned_message_is_translated_with_the_sentence_that_it_takes_from_a
     assert all(chinese in in_code(source, said.get, "") for chinese in said.values())
 
 
+@pytest.mark.parametrize("sentence", ["There is no counterexample to draw.", "Which disks must a write wait for?"])
+def test_a_sentence_is_translated_although_the_stored_run_never_shows_it(sentence):
+    assert in_code(f'if edited:\n    show("{sentence}")', {sentence: "译文"}.get, "") == 'if edited:\n    show("译文")'
+
+
 def test_comments_are_translated_in_code_that_is_only_shown() -> None:
     shown = "```sh\n# ask first\nwait --until ready  # then write\n```"
     said = {"ask first": "先问", "then write": "再写"}
