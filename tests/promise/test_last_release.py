@@ -12,14 +12,11 @@ from tests.repository import NOTEBOOKS, ROOT
 
 pytestmark = pytest.mark.slow
 
-RELEASE = "a50f4159"
+RELEASE = "66393a44"
 GUIDES = ("README.md", "book/your_own.md", "book/teaching.md", "book/reference_planning.md")
 CHAPTERS = [path.relative_to(ROOT).as_posix() for path in NOTEBOOKS if not path.name.startswith("lab_")]
 
-BREAKS = {
-    # The chapter on three-phase commit had a claim that collected states, from which it then drew its `machines`.
-    r"`note` changes `moves`|name 'machines' is not defined": "replace a claim that collects states with",
-}
+BREAKS = {}
 """Each intended break, as a pattern for its error, beside its upgrade step in the changelog."""
 
 
@@ -56,6 +53,6 @@ def test_a_page_of_the_last_release_runs_except_for_the_intended_breaks(page, tm
     assert [message for message in messages if not any(re.search(each, message) for each in BREAKS)] == []
 
 
-@pytest.mark.parametrize("step", BREAKS.values())
-def test_each_intended_break_has_its_upgrade_step(step):
-    assert step in (ROOT / "CHANGELOG.md").read_text("utf-8")
+def test_each_intended_break_has_its_upgrade_step():
+    changelog = (ROOT / "CHANGELOG.md").read_text("utf-8")
+    assert [step for step in BREAKS.values() if step not in changelog] == []
