@@ -237,6 +237,7 @@ def picture() -> str:
 
 def run(code: str, names: dict[str, Any], file: str = FILE) -> list[str]:
     """Run code like a notebook cell, displaying its final expression. If that is a figure, return its HTML."""
+    linecache.cache[file] = len(code), None, code.splitlines(keepends=True), file  # A search reads the source.
     tree = ast.parse(code, file)
     ending = tree.body.pop() if tree.body and isinstance(tree.body[-1], ast.Expr) else None
     exec(compile(tree, file, "exec"), names)

@@ -54,6 +54,8 @@ class Hook:
             except Exception as error:
                 # Drop this frame, so that a reader's traceback shows the function they called and their own code.
                 error.__traceback__ = error.__traceback__ and error.__traceback__.tb_next
+                if "_render_traceback_" in vars(error):  # Its message has the reader's lines.
+                    error.__traceback__ = None
                 raise
 
         hooked.__kwdefaults__ = function.__kwdefaults__  # type: ignore[attr-defined]  # `wraps` leaves these out

@@ -2,7 +2,15 @@
 
 from __future__ import annotations
 
+import builtins
+from collections import Counter
+from types import MappingProxyType
 from typing import Any
+
+from distlib.node import Map
+
+FROZEN_MAPPINGS: tuple[Any, ...] = Map, getattr(builtins, "frozendict", Map)  # The second is new in Python 3.15.
+MAPPINGS: tuple[Any, ...] = Counter, dict, MappingProxyType, *FROZEN_MAPPINGS
 
 
 def attributes(value: object) -> dict[str, Any]:

@@ -2,15 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
 from difflib import get_close_matches
 
 from distlib.node import Message, Node, handler_of
-from distlib.runtimes._values_only.reach import Reach
+from distlib.runtimes._values_only.reach import Reach, function_in
+from distlib.runtimes._values_only.refusals import Site, site_of
 
 
-def misspellings(reach: Reach) -> Iterator[str]:
-    """Yield a message for each new member of a node's class that nothing mentions, and has nearly an inherited name."""
+def refuse_misspellings(reach: Reach) -> None:
+    """Add a refusal for each new member of a node's class that nothing mentions, and has nearly an inherited name."""
     for kind in (each for each in reach.classes if issubclass(each, Node)):
         for place, owner in enumerate(kind.__mro__):
             if owner.__module__.startswith("distlib.") or owner in Node.__mro__:
@@ -19,9 +19,12 @@ def misspellings(reach: Reach) -> Iterator[str]:
             for name in sorted(vars(owner).keys() - inherited - reach.mentions.keys()):
                 meant = _closest(name, inherited - vars(owner).keys())
                 if meant and name not in map(handler_of, [*reach.classes, *_subclasses(Message)]):
-                    yield (
-                        f"`{owner.__name__}.{name}` overrides nothing, and no handler or claim uses it. "
-                        f"Did you mean `{meant}`? If not, give it a more distinct name."
+                    method = function_in(vars(owner)[name])
+                    site = Site(f"`{owner.__name__}.{name}`")
+                    reach.refusals.add(
+                        site_of(method.__code__, site)._replace(user=site.user) if method else site,
+                        "overrides nothing, and no handler or claim uses it. "
+                        f"Did you mean `{meant}`? If not, give it a more distinct name.",
                     )
 
 

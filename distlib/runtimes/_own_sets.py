@@ -1,181 +1,126 @@
-"""Call a handler so that the sets which it builds for itself iterate in a chosen order.
+"""Make the sets that the user's code builds or finds for itself iterate in the order that is being tried.
 
-Python has no hook for a set display or a comprehension. We therefore compile a twin of each function that may build a
-set, in which every expression passes through a wrapper, and call the handler with the twins in place: once with its
-sets in ascending order, and once in descending order. If the results differ, they depend on the hash seed.
-A function whose source can't be read has no twin.
+Python has no hook for a set display or a comprehension. We therefore compile a *twin* of each function, in which every
+expression that could hand a set to a loop passes through `ordered`, and give the function that code for a while.
+A function without a source has no twin, and `ValuesOnly` refuses it if it may meet a set that it isn't given.
 """
 
 from __future__ import annotations
-import __future__
 
 import ast
-import linecache
-import warnings
-from collections.abc import Callable, Iterable, Iterator
-from contextlib import suppress
-from contextvars import ContextVar
-from dataclasses import dataclass
+from collections.abc import Callable, Container, Mapping
+from copy import deepcopy
 from functools import lru_cache
 from types import CodeType, FunctionType
-from typing import Any
+from typing import Any, cast
 
-from distlib.runtimes._set_order import has_fixed_order
-from distlib.runtimes._values_only.bytecode import summarize
-from distlib.runtimes._values_only.constants import ReadOnly
+from distlib.node import World
+from distlib.runtimes._set_order import Orders, ordered
+from distlib.runtimes._source import compile_like, definition_of, quote
 
-_BUILDERS = {"set", "frozenset", "copy", "difference", "intersection", "symmetric_difference", "union"}
-"""The functions and methods that may return a new set."""
-
-
-@dataclass
-class _Order:
-    is_descending: bool
-    was_needed: bool = False
+_PLACEHOLDER = "<ordered>"
+"""The string that stands for `ordered` until a twin has been compiled."""
 
 
-_order: ContextVar[_Order] = ContextVar("order")
+class OwnSets(Orders):
+    """The user's functions in one search, and their twins. Call `restore` before their own code is needed again."""
+
+    def __init__(self, constants: Container[int]) -> None:
+        super().__init__(constants)
+        self.twins: dict[FunctionType, tuple[CodeType, CodeType]] = {}
+        self._are_in_place = False
+
+    def add(self, function: FunctionType) -> bool:
+        """Give a function a twin, and return whether that was possible."""
+        code = function.__code__
+        if twin := _twin_of(code, code.co_filename):
+            self.twins[function] = code, twin
+        return bool(twin)
+
+    def results(self, call: Callable[..., Any], *arguments: Any) -> list[Any]:
+        """Return the results of a call to the twins. They stay in place, because a claim is called again and again."""
+        if not self._are_in_place:
+            self._are_in_place = True
+            for function, (_, twin) in self.twins.items():
+                function.__code__ = twin
+        return super().results(call, *arguments)
+
+    def restore(self) -> None:
+        """Give the functions their own code back."""
+        for function, (code, _) in self.twins.items() if self._are_in_place else ():
+            function.__code__ = code
+        self._are_in_place = False
+
+    def quoted_loops(self) -> list[str]:
+        """Return the user's lines that looped over a set in the latest calls."""
+        lines = (
+            quote(code, line)
+            for loop, line in self.loops
+            for code, twin in self.twins.values()
+            if loop is twin or loop in twin.co_consts
+        )
+        return [*dict.fromkeys(lines)]
 
 
-def _in_order(members: list[Any]) -> Iterator[Any]:
-    if not has_fixed_order(members):
-        order = _order.get()
-        order.was_needed = True
-        members.sort(key=repr, reverse=order.is_descending)
-    return iter(members)
+class OrderedWorld(World):
+    """A proxy that orders the sets in a world, for a claim that has no twin."""
+
+    def __init__(self, world: World) -> None:
+        object.__setattr__(self, "_world", world)
+
+    def __getattribute__(self, name: str) -> Any:
+        part = getattr(object.__getattribute__(self, "_world"), name)
+        if name in ("of", "in_flight_of"):
+            return lambda kind: [*map(ordered, part(kind))]
+        return {key: ordered(each) for key, each in part.items()} if isinstance(part, Mapping) else ordered(part)
 
 
-class _OrderedFrozenset(frozenset[Any]):
-    def __iter__(self) -> Iterator[Any]:
-        return _in_order([*super().__iter__()])
-
-
-class _OrderedSet(set[Any]):
-    def __iter__(self) -> Iterator[Any]:
-        return _in_order([*super().__iter__()])
-
-    def pop(self) -> Any:
-        for member in self:
-            self.remove(member)
-            return member
-        return super().pop()
-
-
-def _wrap_any(value: Any) -> Any:
-    """Wrap a set that can't change, for which a copy is as good as the original."""
-    if isinstance(value, ReadOnly) and isinstance(value, set):
-        return _OrderedSet(value)
-    return _OrderedFrozenset(value) if type(value) is frozenset else value
-
-
-def _wrap_new(value: Any) -> Any:
-    """Wrap a set that has just been built."""
-    return _OrderedSet(value) if type(value) is set else _wrap_any(value)
-
-
-_WRAPPERS = {f"<{wrapper.__name__}>": wrapper for wrapper in (_wrap_any, _wrap_new)}
-"""The wrappers, by the strings that stand for them until the twin has been compiled."""
+@lru_cache(maxsize=5_000)
+def _twin_of(code: CodeType, file: str) -> CodeType | None:
+    if not (found := definition_of(code)):
+        return None
+    twin = compile_like(code, found.owner, ast.fix_missing_locations(_Wrapping().visit(deepcopy(found.tree))))
+    return cast(CodeType, _with_wrapper(twin))
 
 
 class _Wrapping(ast.NodeTransformer):
+    def __init__(self) -> None:
+        self._harmless: set[ast.AST] = set()
+
     def visit(self, node: Any) -> Any:
         if isinstance(node, ast.pattern):  # Its names aren't expressions.
             return node
-        callee = getattr(node, "func", None)
-        is_builder = getattr(callee, "id", None) in _BUILDERS or getattr(callee, "attr", None) in _BUILDERS
+        self._harmless.update(_harmless_parts(node))
         self.generic_visit(node)
-        if is_builder or isinstance(node, ast.Set | ast.SetComp | ast.BinOp):
-            placeholder = ast.Constant("<_wrap_new>")
-        elif isinstance(node, ast.Name | ast.Attribute | ast.Subscript) and isinstance(node.ctx, ast.Load):
-            placeholder = ast.Constant("<_wrap_any>")
-        else:
+        is_read = isinstance(node, ast.Name | ast.Attribute | ast.Subscript) and isinstance(node.ctx, ast.Load)
+        if node in self._harmless or not (is_read or isinstance(node, ast.Call | ast.Set | ast.SetComp | ast.BinOp)):
             return node
-        return ast.copy_location(ast.Call(ast.Attribute(placeholder, "__call__", ast.Load()), [node], []), node)
+        wrapper = ast.Attribute(ast.Constant(_PLACEHOLDER), "__call__", ast.Load())
+        return ast.copy_location(ast.Call(wrapper, [node], []), node)
 
 
-class OwnSets:
-    """The user's functions in one search, and their twins."""
-
-    def __init__(self) -> None:
-        self.has_constant_sets = False
-        """Whether a function may meet a set that it hasn't built."""
-        self._twins: dict[FunctionType, tuple[CodeType, CodeType]] = {}
-
-    def add(self, function: FunctionType) -> None:
-        """Give a function a twin, if it may need one."""
-        code, summary = function.__code__, summarize(function.__code__)
-        builds_sets = summary.has_set_display or summary.names & {*_BUILDERS, "items", "keys"}
-        if (builds_sets or self.has_constant_sets) and (twin := _twin_of(code)):
-            self._twins[function] = code, twin
-
-    def in_both_orders(self, call: Callable[[], Any]) -> list[Any]:
-        """Return the results of a call in both orders, or none if it iterates over no set whose order may vary."""
-        if not self._twins:
-            return []
-        ascending = _Order(is_descending=False)
-        first = self._call(call, ascending)
-        return [first, self._call(call, _Order(is_descending=True))] if ascending.was_needed else []
-
-    def _call(self, call: Callable[[], Any], order: _Order) -> Any:
-        _order.set(order)
-        try:
-            for function, (_, twin) in self._twins.items():
-                function.__code__ = twin
-            return call()
-        finally:
-            for function, (code, _) in self._twins.items():
-                function.__code__ = code
+def _harmless_parts(node: ast.AST) -> list[ast.expr]:
+    """Return the parts of an expression or a statement whose order it can't reveal. Leaving them alone saves time."""
+    match node:
+        case ast.Compare(left, [ast.Is() | ast.IsNot(), *_], comparators):  # Both sides must be copies, or neither.
+            return [left] if isinstance(comparators[0], ast.Constant) else []
+        case ast.Compare(left, _, comparators):
+            return [left, *comparators]
+        case ast.Call(ast.Name("bool" | "isinstance" | "len" | "type"), arguments):
+            return [node.func, *arguments]
+        case ast.Call(part) | ast.Subscript(part) | ast.UnaryOp(_, part) | ast.If(part) | ast.SetComp(part):
+            return [part]
+        case ast.Attribute(owner, name) if name != "pop" or isinstance(owner, ast.Name | ast.Attribute | ast.Subscript):
+            return [owner]
+        case ast.For(_, ast.Call(ast.Attribute(_, "items" | "of" | "values"))) | ast.comprehension(
+            _, ast.Call(ast.Attribute(_, "items" | "of" | "values"))
+        ):
+            return [node.iter]
+    return []
 
 
-def _twin_of(code: CodeType) -> CodeType | None:
-    """Return a function's twin, or None unless its file still has the source that it was compiled from."""
-    source, flags = "".join(linecache.getlines(code.co_filename)), code.co_flags & __future__.annotations.compiler_flag
-    with suppress(SyntaxError):  # A notebook's cell may not be plain Python.
-        for start, end in _statements(source):
-            if start <= code.co_firstlineno <= end:
-                # Jupyter compiles each statement by itself, which gives other bytecode than compiling a whole file.
-                for lines in ((start, end), (0, len(source))):
-                    if twin := _twins(source, code.co_filename, flags, *lines).get(code):
-                        return twin
-    return None
-
-
-@lru_cache(maxsize=100)
-def _statements(source: str) -> list[tuple[int, int]]:
-    """Return the first and the last line of each top-level statement."""
-    return [(_first_line(each), each.end_lineno or 0) for each in _parse(source).body]
-
-
-def _first_line(statement: ast.stmt) -> int:
-    decorators: list[ast.expr] = getattr(statement, "decorator_list", [])
-    return decorators[0].lineno if decorators else statement.lineno
-
-
-def _parse(source: str) -> ast.Module:
-    with warnings.catch_warnings(action="ignore"):  # The user has seen them once.
-        return ast.parse(source)
-
-
-@lru_cache(maxsize=200)
-def _twins(source: str, file: str, flags: int, start: int, end: int) -> dict[CodeType, CodeType]:
-    """Compile the statements between two lines with and without the wrappers, and pair up their functions."""
-    tree = _parse(source)
-    tree.body = [each for each in tree.body if start <= _first_line(each) <= end]
-    with warnings.catch_warnings(action="ignore"):
-        plain = compile(tree, file, "exec", flags, dont_inherit=True)
-        wrapped = compile(ast.fix_missing_locations(_Wrapping().visit(tree)), file, "exec", flags, dont_inherit=True)
-    return dict(zip(_nested([plain]), _nested([_with_wrappers(wrapped)]), strict=True))
-
-
-def _with_wrappers(constant: Any) -> Any:
-    """Replace the placeholders in a code object and in those inside it."""
+def _with_wrapper(constant: Any) -> Any:
+    """Replace the placeholder in a code object and in those inside it."""
     if isinstance(constant, CodeType):
-        return constant.replace(co_consts=tuple(map(_with_wrappers, constant.co_consts)))
-    return _WRAPPERS.get(constant, constant) if isinstance(constant, str) else constant
-
-
-def _nested(constants: Iterable[Any]) -> Iterator[CodeType]:
-    for each in constants:
-        if isinstance(each, CodeType):
-            yield each
-            yield from _nested(each.co_consts)
+        return constant.replace(co_consts=tuple(map(_with_wrapper, constant.co_consts)))
+    return ordered if isinstance(constant, str) and constant == _PLACEHOLDER else constant

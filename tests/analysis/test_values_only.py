@@ -33,6 +33,7 @@ import distlib
 from distlib import Timing, explain, explore, simulate, stress
 from distlib.node import Map, Node, Send
 from distlib.project.grader.student_process import StoppedError, Student
+from tests.compiling import with_source
 
 SEARCHES = {
     "explore": explore,
@@ -130,7 +131,7 @@ CONTAINERS = {
 def test_a_store_in_any_kind_of_object_is_never_proved_to_survive_a_crash(search, container):
     create, put, get = CONTAINERS[container]
     nodes = system(lambda node: put(node.kept), lambda node: get(node.kept), kept := create())
-    with pytest.raises(TypeError, match=r"state in a field"):
+    with pytest.raises(TypeError, match=r"state in a field|Give the node the field"):
         check(search, nodes)
     if container == "database":
         kept.close()
@@ -247,7 +248,7 @@ def announcing(put):
 def test_a_store_outside_the_node_is_refused_by_name_before_the_search_starts(search, name, capsys):
     put, get = PLACES[name]
     nodes = system(announcing(put), get)
-    with pytest.raises(TypeError, match=rf"^`[\w.]+` \w+ (to )?`[\w.]*{name.split()[0]}`"):
+    with pytest.raises(TypeError, match=rf"^`[\w.]+` \w+ (to )?`[\w.]*{name.split()[0]}[\w.]*`"):
         explain(nodes, always={"kept": is_kept}) if search == "explain" else check(SEARCHES[search], nodes)
     assert capsys.readouterr().out == ""
 
@@ -266,7 +267,9 @@ def test_a_refusal_names_the_variable_its_user_and_the_remedy(search):
         check(search, system(id_of, id_of), lambda world: seen.append(world) is None)
     assert str(refusal.value) == (
         'The claim "kept" changes `seen`, which is outside its node. All runs would share it, and it would survive '
-        "every crash. Keep state in a field, and return `replace(self, …)`. To debug, use `print`."
+        "every crash. Give the node the field `seen: tuple = ()`, and return `replace(self, seen=…)`. To debug, use "
+        f"`print`.\nLine {refusal.tb.tb_lineno}: "
+        "check(search, system(id_of, id_of), lambda world: seen.append(world) is None)"
     )
 
 
@@ -298,7 +301,7 @@ def swallowing(rows):
 )
 def test_a_change_through_another_name_is_refused_and_leaves_the_container_as_it_was(search, create, change):
     shared = original = create()
-    with pytest.raises(TypeError, match=r"changes? `shared`"):
+    with pytest.raises(TypeError, match=r"(changes|passes) `shared`"):
         check(search, system(lambda node: change(shared), id_of))
     assert shared is original
     assert shared == create()
@@ -334,7 +337,8 @@ STORES_ONCE = {
 def handler_with(statements, **constants):
     """Return a function that runs these statements, and can reach these constants."""
     names = {"__name__": __name__, "bisect": bisect, "copy": copy, "operator": operator, "store_once": store_once}
-    exec(f"def zone(): return nested['east']\ndef handle(node):\n{textwrap.indent(statements, ' ')}", names)
+    source = f"def zone(): return nested['east']\ndef handle(node):\n{textwrap.indent(statements, ' ')}"
+    exec(with_source(source), names)
     names.update(constants)
     return names["handle"]
 
@@ -344,7 +348,7 @@ def test_a_store_that_a_call_by_hand_has_filled_does_not_pass_for_a_constant(nam
     guarded = "if flat or listed or nested['east']: return\n" + STORES_ONCE[name]
     nodes = system(handler_with(guarded, flat={}, listed=[], nested={"east": {}}), id_of)
     nodes["store"].on_message("ann", "put")
-    with pytest.raises(TypeError, match=r"changes? `(flat|listed|nested)`"):
+    with pytest.raises(TypeError, match=r"(changes|passes) `(flat|listed|nested)`"):
         check(explore, nodes)
 
 
@@ -374,7 +378,7 @@ def test_a_store_that_a_simulation_has_filled_does_not_pass_for_a_constant(searc
     shared = []
     nodes = system(lambda node: shared or swallowing(shared), lambda node: 1 in shared)
     simulate(nodes, seed=1)
-    with pytest.raises(TypeError, match="uses `shared`, which a handler changed during a simulation"):
+    with pytest.raises(TypeError, match="`swallowing` changes `shared`"):
         check(search, nodes)
 
 
@@ -465,7 +469,7 @@ def test_the_grader_accepts_them_too(name):
 
 def test_code_without_a_module_is_followed():
     names = {}
-    exec("class Store:\n    rows = []\ndef put(node):\n    Store.rows.append(1)", names)
+    exec(with_source("class Store:\n    rows = []\ndef put(node):\n    Store.rows.append(1)"), names)
     with pytest.raises(TypeError, match=r"`put` changes `Store\.rows`"):
         check(explore, system(names["put"], id_of))
 

@@ -9,6 +9,7 @@ from types import ModuleType
 from distlib.project.grader.scoring import Check
 from distlib.project.grader.student_process import Student
 from distlib.project.store import PROJECT
+from tests.compiling import with_source
 from tests.repository import ROOT
 
 STORES = Path(__file__).parent / "stores"
@@ -37,7 +38,7 @@ def load_store(source, monkeypatch):
     """Return a module with this source code, which stays importable until the test ends."""
     store = ModuleType("my_store")
     monkeypatch.setitem(sys.modules, "my_store", store)
-    exec(source, vars(store))
+    exec(with_source(source), vars(store))
     return store
 
 

@@ -16,6 +16,7 @@ from types import ModuleType
 
 from distlib.project.grader.student_process import Student, one
 from distlib.project.store import PROJECT
+from tests.compiling import with_source
 
 BOUNDARIES = {ast.Lt: ast.LtE, ast.LtE: ast.Lt, ast.Gt: ast.GtE, ast.GtE: ast.Gt, ast.Eq: ast.GtE, ast.NotEq: ast.Lt}
 
@@ -70,7 +71,7 @@ def mutated(source, node, variant):
 def caught_by(source):
     """Return the layer of the grader that rejects a store, and its message. The scripted scenarios go first."""
     store = sys.modules["mutant"] = ModuleType("mutant")
-    exec(source, vars(store))
+    exec(with_source(source), vars(store))
     checks = [check for step in PROJECT.steps.values() for check in step]
     layers = {
         "scenarios": [replace(check, search=None) for check in checks],

@@ -71,15 +71,16 @@ def test_equal_values_of_different_types_are_distinct_at_any_depth(wrap: Any) ->
     assert not same(wrap(0.0), wrap(-0.0))
 
 
-def test_fields_excluded_from_comparison_are_ignored() -> None:
+def test_fields_that_equality_ignores_still_tell_values_apart() -> None:
     @dataclass(frozen=True)
     class Noted:
         value: int
         note: Any = field(default=None, compare=False)
 
-    assert same(Noted(1, "a"), Noted(1, "b"))
+    assert not same(Noted(1, "a"), Noted(1, "b"))
     assert not same(Noted(1), Noted(True))
-    assert same(ByName("a", 1), ByName("a", 2))
+    assert not same(ByName("a", 1), ByName("a", 2))
+    assert same(ByName("a", 1), ByName("a", 1))
     assert not same(Credit(5), Debit(5))
     assert not same((1, 2), (1, 2, 3))
     assert not same(frozenset({1}), frozenset({2}))
