@@ -85,6 +85,8 @@ class Hook:
             self._current.reset(token)
 
 
+tidying_errors = Hook().attach
+"""A decorator for a search that nothing replaces, which keeps our frames out of its refusals too."""
 EXPLORE = Hook()
 """For `explore`."""
 STRESS = Hook()

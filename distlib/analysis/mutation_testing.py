@@ -138,6 +138,7 @@ class Omissions:
     __repr__ = __str__
 
 
+@_hooks.tidying_errors
 def leave_out(nodes: Mapping[str, AnyNode], **options: Any) -> Omissions:
     """Run mutation testing on the claims: remove one effect at a time, and report the mutants that survive.
 

@@ -5,10 +5,12 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
+from distlib._hooks import tidying_errors
 from distlib.node import AnyNode, World
 from distlib.runtimes.explorer.exploration import Limit, explore
 
 
+@tidying_errors
 def reachable_steps(nodes: Mapping[str, AnyNode], **options: Any) -> list[tuple[World, World]]:
     """Return every step of a small instance, as the states before and after it.
 

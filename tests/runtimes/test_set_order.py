@@ -1,15 +1,19 @@
 """A handler whose effects follow the order of a set is told to sort, wherever the hash seed could change a result."""
 
+import logging
 import os
 import random
 import subprocess
 import sys
-from dataclasses import dataclass, replace
+from collections import defaultdict
+from dataclasses import dataclass, field, replace
+from itertools import chain
 
 import pytest
 
-from distlib import explore, simulate
+from distlib import Timing, explain, explore, simulate
 from distlib.node import Node, Save, Send
+from tests.compiling import with_source
 from tests.repository import ROOT
 
 PEERS = ("ann", "ben", "cat")
@@ -121,6 +125,113 @@ def test_a_simulation_repeats_no_side_effect_of_a_handler(capsys):
     reference = random.Random(1)
     reference.random()
     assert (capsys.readouterr().out, calls, generator.random()) == ("once\n", [1], reference.random())
+
+
+def test_a_handler_that_prints_and_logs_is_examined_too_and_says_everything_once(capsys, caplog):
+    def start(node):
+        print("once")
+        logging.getLogger("sender").warning("once")
+        return BROADCASTS["a field"](node)
+
+    with pytest.warns(UserWarning, match="depends on the order of a set"):
+        simulate(cluster(start), seed=1)
+    assert (capsys.readouterr().out, caplog.messages) == ("once\n", ["once"])
+
+
+GROUPS = {"east": {"ann", "ben"}}
+
+
+@dataclass
+class Scratch:
+    seen: set = field(default_factory=set)
+
+
+def first_written():
+    for name in {"west", "archive"}:
+        return name
+
+
+def first_grouped():
+    groups = defaultdict(set)
+    for name in PEERS:
+        groups[0].add(name)
+    return groups[0].pop()
+
+
+def first_scratched():
+    scratch = Scratch()
+    scratch.seen.update(PEERS)
+    return scratch.seen.pop()
+
+
+@pytest.mark.parametrize(
+    "pick",
+    [
+        first_written,
+        first_grouped,
+        first_scratched,
+        lambda: next(chain.from_iterable(GROUPS.values())),
+        lambda: [*{*PEERS}][1] == "cat",
+        lambda: f"{set(PEERS)}",
+        lambda: tuple(set(PEERS)) == tuple(set(reversed(PEERS))),
+    ],
+)
+def test_a_handler_is_refused_wherever_its_set_comes_from(pick):
+    with pytest.raises(TypeError, match="must be deterministic"):
+        explore(cluster(lambda node: (replace(node, first=pick()), ())))
+
+
+def test_the_refusal_quotes_the_loop():
+    with pytest.raises(TypeError, match=r'Line \d+: for name in {"west", "archive"}:'):
+        explore(cluster(lambda node: (replace(node, first=first_written()), ())))
+
+
+def saving(node):
+    return node, (Save(node.peers),)
+
+
+CLAIMS = {
+    "a field": "next(iter(world.nodes['sender'].peers)) != 'ben'",
+    "a class": "all(max(each.peers, key=len) != 'cat' for each in world.of(Node) if hasattr(each, 'peers'))",
+    "the disks": "'ann' not in [each[0] for each in map(tuple, filter(None, world.saved.values()))]",
+    "a whole node": "\"{'ann'\" not in str(world.nodes['sender'])",
+    "its own set": "{*world.nodes}.pop() != 'ann'",
+}
+
+
+@pytest.mark.parametrize("name", CLAIMS)
+@pytest.mark.parametrize("option", ["always", "sometimes", "eventually", "eventually_possible", "within"])
+def test_a_claim_that_the_order_of_a_set_decides_is_refused(name, option):
+    claim = eval(with_source(f"lambda world: {CLAIMS[name]}", "eval"))
+    with pytest.raises(TypeError, match=r'The claim "\w+" depends on the order of a set'):
+        explore(cluster(saving), **{option: claim if option == "within" else {"picked": claim}})
+
+
+@pytest.mark.parametrize("name", CLAIMS)
+def test_so_is_a_claim_without_a_source(name):
+    with pytest.raises(TypeError, match=r"the order of a set|its sets can't be tried in other orders"):
+        explore(cluster(saving), always={"picked": eval(f"lambda world: {CLAIMS[name]}")})
+    assert explore(cluster(saving), always={"three": eval("lambda world: len(world.nodes['sender'].peers) == 3")})
+
+
+@pytest.mark.parametrize("search", [explain, lambda *nodes, **claims: explore(*nodes, timing=Timing(), **claims)])
+def test_the_other_proofs_try_a_claim_in_other_orders_and_give_it_its_code_back(search):
+    def picked(world):
+        return {*world.nodes}.pop() != "ann"
+
+    code = picked.__code__
+    with pytest.raises(TypeError, match="depends on the order of a set"):
+        search(cluster(saving), always={"picked": picked})
+    assert picked.__code__ is code
+
+
+def test_a_claim_that_loops_over_a_set_in_any_order_keeps_its_meaning():
+    def is_sound(world):
+        sender = world.nodes["sender"]
+        others = [each for each in world.nodes.values() if each is not sender]
+        return len(others) == 3 and type(sender.peers) is frozenset and all(len(peer) == 3 for peer in sender.peers)
+
+    assert explore(cluster(saving), always={"sound": is_sound})
 
 
 @pytest.mark.slow

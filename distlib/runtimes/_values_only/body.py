@@ -11,6 +11,7 @@ from typing import Any
 
 from distlib.runtimes._source import Function, definition_of
 from distlib.runtimes._values_only.bytecode import summarize
+from distlib.runtimes._values_only.marks import MEMBER, Path
 from distlib.runtimes._values_only.packages import METHODS, name_of
 from distlib.runtimes._values_only.reach import Reach, defaults_of, function_in, outer_variables
 from distlib.runtimes._values_only.refusals import Site
@@ -118,18 +119,20 @@ class Body:
                 case ast.Call(callee), _ if not self._returns_its_own(callee):
                     yield node
 
-    def parameters_at(self, place: int | str | None, call: ast.Call, caller: Body) -> list[str]:
-        """Return the parameters that an argument may go to, with "" for one that collects several."""
+    def parameters_at(self, place: int | str | None, call: ast.Call, caller: Body) -> list[tuple[str, Path]]:
+        """Return each parameter that an argument may go to, or "" if that is unknown, and its place in there."""
         if not isinstance(place, int):
-            return [place or ""]
+            return [(place if place and place in self.parameters else "", ())]
         positional = self.parameters[: self.function.__code__.co_argcount]
+        rest = self.tree.args.vararg.arg if self.tree and self.tree.args.vararg else ""
         required = {*positional} - defaults_of(self.function).keys() - {each.arg for each in call.keywords}
         skips = [0]
         if isinstance(call.func, ast.Attribute) and not caller.certain(call.func):  # It may or may not pass `self`.
             is_bound = positional[:1] in (("self",), ("cls",)) and not caller.certain(call.func.value)
-            is_bound &= len(call.args) < len(positional)
+            is_bound &= bool(rest) or len(call.args) < len(positional)
             skips = [1] if is_bound or required - {*positional[: len(call.args)]} else [0, 1]
-        return ["".join(positional[place + skip : place + skip + 1]) for skip in skips]
+        places = [place + skip for skip in skips]
+        return [(positional[each], ()) if each < len(positional) else (rest, (MEMBER,)) for each in places]
 
     def _returns_its_own(self, callee: ast.expr) -> bool:
         """Return whether a call's result is new, or comes from a `return` that is followed."""

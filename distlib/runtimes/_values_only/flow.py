@@ -45,15 +45,19 @@ class Flow:
         self._seen: set[Any] = set()
         self._todo: deque[tuple[Body, ast.AST, Mark]] = deque()
         members = [(name, each) for name, group in reach.attributes.items() for each in group.values()]
-        special = [(name, function_in(each)) for name, each in members if name[:2] == "__" and name not in CONSTRUCTORS]
-        self._operators = {self._bodies[function]: name for name, function in special if function in self._bodies}
+        self._operators = {
+            self._bodies[function]: name
+            for name, member in members
+            if name.startswith("__") and name not in (*CONSTRUCTORS, "__wrapped__")
+            if (function := function_in(member)) in self._bodies
+        }
         passed = [*reach.held.values(), *(each for _, each in members)]
         passed += [each for body in self._bodies.values() for each in body.passed_around()]
-        self._has_writer = any(map(may_change_arguments, passed))
+        tools = {name_of(each)[1] for each in passed}.union(*(body.tools() for body in self._bodies.values()))
+        self._has_writer = "methodcaller" in tools or any(map(may_change_arguments, passed))
         """Whether a function such as `heappush` is passed around, and so may be called with whatever is lost."""
         self._unnamed = {*reach.held}
         """The ids of the objects that the code may get hold of without naming them."""
-        tools = {name_of(each)[1] for each in passed}.union(*(body.tools() for body in self._bodies.values()))
         if tools & {"attrgetter", "getattr", "methodcaller", "MatchClass"}:
             self._unnamed |= {id(function_in(each) or each) for _, each in members}
         if tools & {"locals", "slice", "ClassDef"}:
@@ -61,7 +65,7 @@ class Flow:
 
     def check(self) -> None:
         """Follow all the constants."""
-        for (site, name, value, _), places in self._reach.constants.values():
+        for (site, name, value, *_), places in self._reach.constants.values():
             for kind, path in sorted(places, key=repr):
                 self._spread(value, Mark(kind, path, name, site))
                 if kind is not Logger:  # Many functions, such as `sorted`, compare what they are given.
@@ -253,15 +257,15 @@ class Flow:
         for callee in callees:
             if (function := function_in(callee)) in self._bodies and not isinstance(callee, property):
                 self._pass(body, call, mark, place, self._bodies[function])
-            elif may_change_arguments(callee):
+            elif may_change_arguments(callee) and not (isinstance(place, int) and place):  # They change the first.
                 self._refuse(mark)
             else:
                 self._pass_to_library(body, call, mark, place, callee)
 
     def _pass(self, body: Body, call: ast.Call, mark: Mark, place: int | str | None, callee: Body) -> None:
-        for parameter in callee.parameters_at(place, call, body):
-            if parameter in callee.parameters:
-                self._bind(callee, parameter, mark)
+        for parameter, steps in callee.parameters_at(place, call, body):
+            if parameter:
+                self._bind(callee, parameter, mark.within(*steps))
             else:
                 self._lose(mark)
 
@@ -283,8 +287,14 @@ class Flow:
             self._copy(body, call, mark)
         elif (place == 0 and name in LOOPING) or (isinstance(place, int) and name in ("chain", "map", "product")):
             self._lose_parts(mark)
-        elif name in ("getattr", "type") and not (mark.path or mark.is_lost):
-            self._refuse(mark)
+        elif name == "type" and not mark.path:  # The class has the same methods.
+            self._add(body, call, mark)
+        elif name == "getattr" and place == 0 and not mark.path:
+            match call.args:
+                case [_, ast.Constant(str(attribute)), *_]:
+                    self._use(body, call, mark, attribute)
+                case _:
+                    self._refuse(mark)
         else:
             self._lose(mark)
 

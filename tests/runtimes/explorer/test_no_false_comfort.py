@@ -236,3 +236,10 @@ def test_shrinking_on_fifo_links_loses_the_message_that_was_lost():
 def test_a_claim_cannot_tell_a_mutant_by_its_class():
     always = {"plain": lambda world: type(world.nodes["b"]) is Scripted and world.nodes["a"] == PAIR["a"]}
     assert "Scripted.on_start: send hi" in leave_out(PAIR, always=always).unnoticed
+
+
+def test_a_search_that_ends_inside_within_says_what_a_test_should_assert():
+    found = explore({"c": Counter()}, always=below(9), within=below(3)["small"])
+    with pytest.raises(AssertionError, match=r'assert found\.bound == "within" and not found\.violations'):
+        found.require_holds()
+    assert (found.bound, found.violations) == ("within", {})
