@@ -8,8 +8,7 @@ A function without a source has no twin, and `ValuesOnly` refuses it if it may m
 from __future__ import annotations
 
 import ast
-from collections.abc import Callable, Container, Mapping
-from copy import deepcopy
+from collections.abc import Container, Mapping
 from functools import lru_cache
 from types import CodeType, FunctionType
 from typing import Any, cast
@@ -23,12 +22,12 @@ _PLACEHOLDER = "<ordered>"
 
 
 class OwnSets(Orders):
-    """The user's functions in one search, and their twins. Call `restore` before their own code is needed again."""
+    """The user's functions in one search, and their twins, which act as they do unless an order is being tried."""
 
     def __init__(self, constants: Container[int]) -> None:
         super().__init__(constants)
         self.twins: dict[FunctionType, tuple[CodeType, CodeType]] = {}
-        self._are_in_place = False
+        self.are_in_place = False
 
     def add(self, function: FunctionType) -> bool:
         """Give a function a twin, and return whether that was possible."""
@@ -37,19 +36,17 @@ class OwnSets(Orders):
             self.twins[function] = code, twin
         return bool(twin)
 
-    def results(self, call: Callable[..., Any], *arguments: Any) -> list[Any]:
-        """Return the results of a call to the twins. They stay in place, because a claim is called again and again."""
-        if not self._are_in_place:
-            self._are_in_place = True
-            for function, (_, twin) in self.twins.items():
-                function.__code__ = twin
-        return super().results(call, *arguments)
+    def put_in_place(self) -> None:
+        """Give the functions their twins' code."""
+        for function, (_, twin) in self.twins.items():
+            function.__code__ = twin
+        self.are_in_place = True
 
     def restore(self) -> None:
         """Give the functions their own code back."""
-        for function, (code, _) in self.twins.items() if self._are_in_place else ():
+        for function, (code, _) in self.twins.items() if self.are_in_place else ():
             function.__code__ = code
-        self._are_in_place = False
+        self.are_in_place = False
 
     def quoted_loops(self) -> list[str]:
         """Return the user's lines that looped over a set in the latest calls."""
@@ -79,7 +76,7 @@ class OrderedWorld(World):
 def _twin_of(code: CodeType, file: str) -> CodeType | None:
     if not (found := definition_of(code)):
         return None
-    twin = compile_like(code, found.owner, ast.fix_missing_locations(_Wrapping().visit(deepcopy(found.tree))))
+    twin = compile_like(code, found.owner, ast.fix_missing_locations(_Wrapping().visit(found.copy())))
     return cast(CodeType, _with_wrapper(twin))
 
 
@@ -100,22 +97,24 @@ class _Wrapping(ast.NodeTransformer):
 
 
 def _harmless_parts(node: ast.AST) -> list[ast.expr]:
-    """Return the parts of an expression or a statement whose order it can't reveal. Leaving them alone saves time."""
+    """Return the expressions in a node that can't reveal the order of a set. Leaving them alone saves time."""
     match node:
         case ast.Compare(left, [ast.Is() | ast.IsNot(), *_], comparators):  # Both sides must be copies, or neither.
             return [left] if isinstance(comparators[0], ast.Constant) else []
         case ast.Compare(left, _, comparators):
             return [left, *comparators]
-        case ast.Call(ast.Name("bool" | "isinstance" | "len" | "type"), arguments):
-            return [node.func, *arguments]
+        case ast.Call(ast.Name("all" | "any" | "bool" | "isinstance" | "len") as function, arguments):
+            return [node, function, *arguments]
+        case ast.Call(ast.Name("type") as function, arguments):
+            return [function, *arguments]
+        case ast.Call(ast.Name("max" | "min" | "sorted")):
+            return []
         case ast.Call(part) | ast.Subscript(part) | ast.UnaryOp(_, part) | ast.If(part) | ast.SetComp(part):
             return [part]
         case ast.Attribute(owner, name) if name != "pop" or isinstance(owner, ast.Name | ast.Attribute | ast.Subscript):
             return [owner]
-        case ast.For(_, ast.Call(ast.Attribute(_, "items" | "of" | "values"))) | ast.comprehension(
-            _, ast.Call(ast.Attribute(_, "items" | "of" | "values"))
-        ):
-            return [node.iter]
+        case ast.For(_, source) | ast.comprehension(_, source) if isinstance(source, ast.Call):
+            return [source] if getattr(source.func, "attr", "") in ("in_flight_of", "items", "of", "values") else []
     return []
 
 

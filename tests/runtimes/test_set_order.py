@@ -234,6 +234,16 @@ def test_a_claim_that_loops_over_a_set_in_any_order_keeps_its_meaning():
     assert explore(cluster(saving), always={"sound": is_sound})
 
 
+def test_a_helper_changes_the_set_that_a_claim_gives_it():
+    def is_drained(world):
+        pending = {1, 2}
+        for _ in range(2):
+            (lambda numbers: numbers.pop())(pending)
+        return not pending
+
+    assert explore(cluster(saving), always={"drained": is_drained})
+
+
 @pytest.mark.slow
 def test_the_warning_appears_under_every_hash_seed():
     program = (

@@ -75,16 +75,21 @@ class CachedClaim(Claim):
             key = key, id(values[(state >> shift) & FIELD].node)  # The state space keeps these objects alive.
 
     def unsettled(self, states: Sequence[int]) -> list[int]:
-        """Return the positions of the states in which a single lookup doesn't show that the claim holds."""
-        entries = map(self._entries.get, map(self._key, states))
-        return [position for position, entry in enumerate(entries) if entry is not True]
+        """Return the positions of the states in which the cache doesn't show at a glance that the claim holds."""
+        get, keys = self._entries.get, [*map(self._key, states)]
+        doubtful = [(position, entry) for position, entry in enumerate(map(get, keys)) if entry is not True]
+        return [
+            position
+            for position, place in doubtful  # If it is neither unknown nor false, the claim looks up this node next.
+            if not place or get((keys[position], id(place[2][(states[position] >> place[1]) & FIELD].node))) is not True
+        ]
 
     def _evaluate(self, state: int, key: Hashable) -> bool:
         """Evaluate the claim, and store the result under the state's key, extended by the nodes that it looked up."""
         requests = self._space.looks._requests = set()
         found: dict[str, Any] = {}
         if "nodes" in self._requests:
-            answer = self.ask(View(self._space, state))
+            answer = self.ask(View(self._space, state, nodes=self._space.nodes(state)))
         else:
             answer, found = self._ask_by_name(state, requests)
         if not requests <= self._requests:

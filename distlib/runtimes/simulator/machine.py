@@ -23,11 +23,12 @@ from distlib.node import (
     require_value,
 )
 from distlib.runtimes._effects import MEANINGS, READINGS_AT_ONE_INSTANT, RESULT_HANDLERS, Interpreter
+from distlib.runtimes._values_only.rule import ValuesOnly
 from distlib.runtimes.equality import exactly
 from distlib.runtimes.faults import Clock, Link
 from distlib.runtimes.purity import _where
 from distlib.runtimes.simulator import random_streams
-from distlib.runtimes.simulator._watched_call import WATCHED_CALLS, call_watched, watched_calls
+from distlib.runtimes.simulator._watched_call import MOST_ENTRIES, WATCHED_CALLS, call_watched, watched_calls
 from distlib.runtimes.simulator.event_queue import ALWAYS, Action, Span, Timeline
 from distlib.runtimes.trace import Kind
 
@@ -64,6 +65,7 @@ class Machine(Interpreter):
         """The durable value."""
         self.saves = self.steps = 0
         self._watched = watched_calls(type(initial))
+        self._values: ValuesOnly | None = None
         self.seed = seed
         self.clock = clock
         self.rate = 1.0 + clock.drift
@@ -127,7 +129,8 @@ class Machine(Interpreter):
         try:
             if self.steps < CHECKED and self._watched[value.__class__ if kind is DELIVER else handler] < WATCHED_CALLS:
                 self._watched[value.__class__ if kind is DELIVER else handler] += 1
-                step = call_watched(before, handler, arguments)  # type: ignore[arg-type]
+                self._values = self._values or ValuesOnly(most_entries=MOST_ENTRIES)
+                step = call_watched(self._values, before, handler, arguments)  # type: ignore[arg-type]
             else:
                 step = getattr(before, handler)(*arguments)
         except Exception as error:
