@@ -10,10 +10,10 @@ from types import FunctionType, ModuleType
 from typing import Any
 
 from distlib.runtimes._source import Function, definition_of
-from distlib.runtimes._values_only.bytecode import summarize
+from distlib.runtimes._values_only.bytecode import defaults_of, function_in, outer_variables, summarize
 from distlib.runtimes._values_only.marks import MEMBER, Path
 from distlib.runtimes._values_only.packages import METHODS, name_of
-from distlib.runtimes._values_only.reach import Reach, defaults_of, function_in, outer_variables
+from distlib.runtimes._values_only.reach import Reach
 from distlib.runtimes._values_only.refusals import Site
 
 _ANYTHING = ast.Name("…", lineno=0)

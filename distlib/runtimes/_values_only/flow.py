@@ -16,6 +16,7 @@ from typing import Any
 
 from distlib.runtimes._values_only import refusals
 from distlib.runtimes._values_only.body import Body
+from distlib.runtimes._values_only.bytecode import function_in
 from distlib.runtimes._values_only.marks import MEMBER, RESULT, Key, Mark
 from distlib.runtimes._values_only.packages import (
     LOGGING,
@@ -27,7 +28,7 @@ from distlib.runtimes._values_only.packages import (
     may_change_arguments,
     name_of,
 )
-from distlib.runtimes._values_only.reach import CONSTRUCTORS, Reach, function_in
+from distlib.runtimes._values_only.reach import CONSTRUCTORS, Reach
 
 LONGEST_PATH = 10
 _COMPARISONS = {"__contains__", "__eq__", "__ge__", "__getitem__", "__gt__", "__le__", "__lt__", "__ne__"}
@@ -58,7 +59,7 @@ class Flow:
         """Whether a function such as `heappush` is passed around, and so may be called with whatever is lost."""
         self._unnamed = {*reach.held}
         """The ids of the objects that the code may get hold of without naming them."""
-        if tools & {"attrgetter", "getattr", "methodcaller", "MatchClass"}:
+        if tools & {"attrgetter", "getattr", "methodcaller", "MatchClass"} or "__getattribute__" in reach.mentions:
             self._unnamed |= {id(function_in(each) or each) for _, each in members}
         if tools & {"locals", "slice", "ClassDef"}:
             self._unnamed |= reach.constants.keys()
