@@ -69,8 +69,6 @@ class Flow:
         for (site, name, value, *_), places in self._reach.constants.values():
             for kind, path in sorted(places, key=repr):
                 self._spread(value, Mark(kind, path, name, site))
-                if kind is not Logger:  # Many functions, such as `sorted`, compare what they are given.
-                    self._offer(Mark(kind, (), name, site), is_comparison=True)
         while self._todo:
             self._follow(*self._todo.popleft())
 
@@ -88,6 +86,8 @@ class Flow:
             for node in body.references.get(id(value), ()):
                 origin = mark._replace(site=body.at(node), written=ast.unparse(node))
                 self._add(body, node, mark if mark.written else origin)
+                if mark.kind is not Logger:  # Many functions, such as `sorted`, compare what they are given.
+                    self._offer(origin._replace(path=()), is_comparison=True)
         if id(value) in self._unnamed:
             self._lose(mark)
 
