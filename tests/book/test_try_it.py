@@ -111,6 +111,9 @@ def test_a_game_is_offered_below_each_playable_run_but_not_for_an_exercise_that_
     assert exercise.get_by_role("button", name="Play the network").count() == 0
 
 
+CONSTANTS = "import logging\nfrom uuid import NAMESPACE_URL, uuid5\nlog, SEEN = logging.getLogger(), ['a', 'b']\n"
+
+
 @LIVE
 @pytest.mark.parametrize(
     ("folder", "changes", "varies"),
@@ -125,8 +128,9 @@ def test_the_page_refuses_a_global_store_but_reads_a_constant(reader, folder, ch
         ("SEEN.append(client)", changes),
         ("len(SEEN)", "Server(pings=2)"),
         ("SEEN.index(max(set(SEEN), key=len))", varies),
+        ("log.debug('%s', SEEN) or len(uuid5(NAMESPACE_URL, client).bytes)", "Server(pings=16)"),
     ]:
-        edited = "SEEN = ['a', 'b']\n" + code.replace("self.pings + 1", pings)
+        edited = CONSTANTS + code.replace("self.pings + 1", pings)
         # A long cell hides its text area behind an editor.
         field.evaluate("(field, code) => { field.value = code; field.dispatchEvent(new Event('input')) }", edited)
         cell.locator(".live > button").first.click()
