@@ -54,7 +54,7 @@ class Hook:
             except Exception as error:
                 # Drop this frame, so that a reader's traceback shows the function they called and their own code.
                 error.__traceback__ = error.__traceback__ and error.__traceback__.tb_next
-                if "_render_traceback_" in vars(error):  # Its message has the reader's lines.
+                if "_render_traceback_" in vars(error):  # Its message says all that the reader needs.
                     error.__traceback__ = None
                 raise
 

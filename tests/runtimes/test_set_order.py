@@ -146,6 +146,14 @@ class Scratch:
     seen: set = field(default_factory=set)
 
 
+class Votes(frozenset):
+    pass
+
+
+class Pending(set):
+    pass
+
+
 def first_written():
     for name in {"west", "archive"}:
         return name
@@ -170,6 +178,8 @@ def first_scratched():
         first_written,
         first_grouped,
         first_scratched,
+        lambda: next(iter(Votes(PEERS))),
+        lambda: Pending(PEERS).pop(),
         lambda: next(chain.from_iterable(GROUPS.values())),
         lambda: [*{*PEERS}][1] == "cat",
         lambda: f"{set(PEERS)}",
@@ -232,6 +242,13 @@ def test_a_claim_that_loops_over_a_set_in_any_order_keeps_its_meaning():
         return len(others) == 3 and type(sender.peers) is frozenset and all(len(peer) == 3 for peer in sender.peers)
 
     assert explore(cluster(saving), always={"sound": is_sound})
+
+
+def test_a_set_of_the_users_own_class_is_accepted_if_it_is_sorted():
+    def start(node):
+        return replace(node, first=min(each for each in Pending(node.peers)), peers=Votes(node.peers)), ()
+
+    assert explore(cluster(start, Votes(PEERS)))
 
 
 def test_a_helper_changes_the_set_that_a_claim_gives_it():

@@ -76,13 +76,16 @@ class CachedClaim(Claim):
 
     def unsettled(self, states: Sequence[int]) -> list[int]:
         """Return the positions of the states in which the cache doesn't show at a glance that the claim holds."""
-        get, keys = self._entries.get, [*map(self._key, states)]
-        doubtful = [(position, entry) for position, entry in enumerate(map(get, keys)) if entry is not True]
-        return [
-            position
-            for position, place in doubtful  # If it is neither unknown nor false, the claim looks up this node next.
-            if not place or get((keys[position], id(place[2][(states[position] >> place[1]) & FIELD].node))) is not True
-        ]
+        get: Any = self._entries.get
+        keys = [*map(self._key, states)]
+        unsettled = []
+        for position, entry in enumerate(map(get, keys)):
+            if entry.__class__ is tuple:  # The claim looks up this node next.
+                _, shift, values = entry
+                entry = get((keys[position], id(values[(states[position] >> shift) & FIELD].node)))
+            if entry is not True:
+                unsettled.append(position)
+        return unsettled
 
     def _evaluate(self, state: int, key: Hashable) -> bool:
         """Evaluate the claim, and store the result under the state's key, extended by the nodes that it looked up."""
