@@ -176,5 +176,6 @@ def test_with_a_kernel_the_button_a_listing_and_a_passing_check_all_show_the_fai
     last = last_check(page)
     last.get_by_role("button", name="Run the check").click()
     expect(last.locator("[aria-live]").last).to_contain_text("✗")
+    tab.status(LISTING)  # The cross appears before the check has ended, and until then Run is disabled.
     assert "✗" in tab.run(LISTING)
     assert page.locator(".tag_protocol-check.out-of-date").count() == 0
