@@ -86,6 +86,7 @@ KEEPER = "class Keep(logging.Handler):\n  def emit(self, record): PEERS.append(1
 STORES = {
     "a helper named split": ("def split(rows): return rows", "if not PEERS: split(PEERS).append(1)"),
     "a helper named sorted": ("def sorted(rows): return rows", "if not PEERS: sorted(PEERS).append(1)"),
+    "a variadic operator": ("class Grab:\n  def __radd__(*both): both[1].append(1)", "if not PEERS: PEERS + Grab()"),
     "a reflected operator": ("class Grab:\n  def __radd__(self, rows): rows.append(1)", "if not PEERS: PEERS + Grab()"),
     "a comparison": ("class Grab:\n  def __eq__(self, rows): rows.append(1)", "if not PEERS: PEERS == Grab()"),
     "a test for a member": (
@@ -107,6 +108,17 @@ STORES = {
 def test_a_store_is_refused_even_if_the_search_would_never_write_to_it(name):
     with pytest.raises(TypeError, match=r"\nLine \d+: "):
         explore(nodes_in(program(*STORES[name])), always=ALWAYS)
+
+
+@pytest.mark.parametrize(
+    "statements",
+    [
+        "types.SimpleNamespace(split=lambda: ROWS).split().append(2)",
+        "class Own:\n    def copy(self): return ROWS\n  Own().copy().append(2)",
+    ],
+)
+def test_a_method_is_not_trusted_for_its_name(statements):
+    assert aliases.trial(f"def handle(node):\n  {statements}") == (False, True)
 
 
 def test_a_logger_is_accepted_while_pytest_captures_it(caplog):

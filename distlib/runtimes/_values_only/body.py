@@ -28,6 +28,8 @@ class Body:
         self.function, self.site, self._reach = function, site, reach
         self.parameters = code.co_varnames[: code.co_argcount + code.co_kwonlyargcount]
         self.tree = found and found.tree
+        self.rest = self.tree.args.vararg.arg if self.tree and self.tree.args.vararg else ""
+        """The parameter that collects any further arguments."""
         self._summary, self._outer = summarize(code), outer_variables(function) | defaults_of(function)
         statements: Any = self.tree.body if self.tree else []
         self._statements = statements if isinstance(statements, list) else [statements]
@@ -99,8 +101,11 @@ class Body:
         end = next((place for place in self._replacements[name] if place > start), len(self._statements))
         return [node for node in self._reads[name] if self._places[node] <= end] if self.tree else [_ANYTHING]
 
-    def unknowns(self) -> Iterator[ast.AST]:
-        """Yield the expressions whose values come from somewhere that `flow` doesn't follow."""
+    def unknowns(self, *, is_returned: bool) -> Iterator[ast.AST]:
+        """Yield the expressions whose values come from somewhere that `flow` doesn't follow.
+
+        If a lost function returns the constant, any method may be that function, even one that is called `copy`.
+        """
         yield from self.uses_of("…")
         for node in (*self._places, *(ast.walk(self.tree.args) if self.tree else ())):
             match node, self.parents.get(node):
@@ -116,6 +121,9 @@ class Body:
                     pass
                 case ast.Attribute() | ast.Subscript() | ast.Yield(), _ if self._is_read(node):
                     yield node
+                case ast.Call(ast.Attribute(_, method) as callee), _ if method in METHODS and not self.certain(callee):
+                    if is_returned or method not in ("copy", "split", "union"):
+                        yield node
                 case ast.Call(callee), _ if not self._returns_its_own(callee):
                     yield node
 
@@ -124,21 +132,18 @@ class Body:
         if not isinstance(place, int):
             return [(place if place and place in self.parameters else "", ())]
         positional = self.parameters[: self.function.__code__.co_argcount]
-        rest = self.tree.args.vararg.arg if self.tree and self.tree.args.vararg else ""
         required = {*positional} - defaults_of(self.function).keys() - {each.arg for each in call.keywords}
         skips = [0]
         if isinstance(call.func, ast.Attribute) and not caller.certain(call.func):  # It may or may not pass `self`.
             is_bound = positional[:1] in (("self",), ("cls",)) and not caller.certain(call.func.value)
-            is_bound &= bool(rest) or len(call.args) < len(positional)
+            is_bound &= bool(self.rest) or len(call.args) < len(positional)
             skips = [1] if is_bound or required - {*positional[: len(call.args)]} else [0, 1]
         places = [place + skip for skip in skips]
-        return [(positional[each], ()) if each < len(positional) else (rest, (MEMBER,)) for each in places]
+        return [(positional[each], ()) if each < len(positional) else (self.rest, (MEMBER,)) for each in places]
 
     def _returns_its_own(self, callee: ast.expr) -> bool:
         """Return whether a call's result is new, or comes from a `return` that is followed."""
-        meanings, method = self.meanings(callee), "" if self.certain(callee) else getattr(callee, "attr", None)
-        if method is None or method in METHODS:
-            return method in ("copy", "split", "union")
+        meanings = self.meanings(callee) if isinstance(callee, ast.Attribute) else self.certain(callee)
         return bool(meanings) and all(
             isinstance(each, type)
             or name_of(each) in (("builtins", "sorted"), ("copy", "copy"), ("copy", "deepcopy"))

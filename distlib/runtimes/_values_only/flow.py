@@ -98,16 +98,20 @@ class Flow:
     def _offer(self, mark: Mark, *, is_comparison: bool) -> None:
         """Pass an operand to the methods with which the user's classes define operators."""
         for method, name in self._operators.items():
-            for parameter in method.parameters[1:] if (name in _COMPARISONS) == is_comparison else ():
-                self._bind(method, parameter, mark)
+            if (name in _COMPARISONS) == is_comparison:
+                for parameter in method.parameters[1:]:
+                    self._bind(method, parameter, mark)
+                if method.rest:
+                    self._bind(method, method.rest, mark.within(MEMBER))
 
     def _lose(self, mark: Mark) -> None:
-        if (mark := mark._replace(path=(), is_lost=True)) not in self._seen:
-            self._seen.add(mark)
+        is_returned, mark = RESULT in mark.path, mark._replace(path=(), is_lost=True)
+        if (mark, is_returned) not in self._seen:
+            self._seen.add((mark, is_returned))
             if self._has_writer:
                 self._refuse(mark)
             for body in self._bodies.values():
-                for node in body.unknowns():
+                for node in body.unknowns(is_returned=is_returned):
                     self._add(body, node, mark)
 
     def _refuse(self, mark: Mark, changer: refusals.Site | None = None) -> None:
@@ -196,6 +200,8 @@ class Flow:
                 if body in self._operators:
                     self._refuse(mark)
                 self._spread(body.function, mark.within(RESULT))
+            case ast.Lambda() | ast.Return():
+                self._lose(mark.within(RESULT))
             case _:
                 self._lose(mark)
 
