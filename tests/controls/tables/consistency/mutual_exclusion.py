@@ -83,6 +83,6 @@ CONTROLS = {
 }
 
 EDITS = {
-    "the bullies settle on p3 after p3 recovers": [Edit("if saved:", "if False:")],
-    "the bullies settle on p3 after p2 recovers": [Edit(', CancelTimer("coordinator"))', ",)")],
+    "p3 leads again if p3 recovers between elections": [Edit("if saved:", "if False:")],
+    "p3 leads again if p2 recovers between elections": [Edit(', CancelTimer("coordinator"))', ",)")],
 }
