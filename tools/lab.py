@@ -79,8 +79,8 @@ WELCOME = """\
 
 Open a chapter. **Shift + Enter** runs a cell and moves to the next one, and *Run ▸ Run All Cells* runs them all.
 
-The outputs that you see at first are stored, so their variables don't exist yet and their sliders do nothing. Before
-you start in the middle of a chapter, and after restarting the kernel, choose *Run ▸ Run All Above Selected Cell*.
+The outputs that you see at first are stored, so their variables don't exist yet. Before you start in the middle of a
+chapter, and after restarting the kernel, choose *Run ▸ Run All Above Selected Cell*.
 
 This is your own copy, so change any number you like and see what happens. To restore a chapter, delete your copy and
 run `make lab` again.

@@ -12,6 +12,7 @@ from typing import Any
 from matplotlib.backends.backend_svg import RendererSVG
 from matplotlib.container import BarContainer
 
+from distlib.figures._marks import labels_and_handles
 from distlib.figures.plot import WIDTH, Plot, checksums, converted, in_style
 from distlib.figures.svg import Drawing, text_width
 
@@ -48,8 +49,9 @@ class Backdrop:
         faint = [f'<g class="ds-default">{element}</g>' for element in moved]
         # A taller bar covers the default's faint bar, so we repeat that bar's outline in front.
         outlines = [f'<g class="ds-outline">{element}</g>' for element in moved if element in self.bars]
+        front = *outlines, *labels_and_handles(plot.axes)
         # The axes are joined into one element, so that they take one index in each of the page's frames.
-        return Drawing(*self.size, ("".join(self.empty), *faint, *data, *outlines, checksums(plot.axes)), "Plot")
+        return Drawing(*self.size, ("".join(self.empty), *faint, *data, *front, checksums(plot.axes)), "Plot")
 
     def _drawn(self, artists: list[Any]) -> tuple[str, ...]:
         """Return the SVG elements of some artists."""

@@ -42,6 +42,7 @@ from importlib import import_module
 from typing import Any
 
 from distlib._hooks import DIAL_FIGURE, DIAL_LABEL
+from distlib.figures._handles import handles_in
 from distlib.figures.figure import Figure, Frame, Shown, inline, resource, scroll_box, squeeze, stylesheet, taken
 from distlib.figures.svg import escape, text_width, ticks
 
@@ -98,6 +99,7 @@ class Dial:
             raise ValueError(f"`name` must be the name of an argument, got {self.name!r}")
         if len(self.values) < 2 or len(set(self.values)) < len(self.values):
             raise ValueError(f"`values` of dial {self.name!r} must be at least two different ones, got {self.values}")
+        object.__setattr__(self, "default", self._position_for(self.default))
         if self.default not in self.values:
             raise ValueError(f"`default` of dial {self.name!r} must be one of {self.values}, got {self.default!r}")
         if self.limits and not all(self.limits[0] <= value <= self.limits[1] for value in self.values):
@@ -117,22 +119,36 @@ class Dial:
         """Format a value with its unit."""
         if hasattr(value, "item"):  # Format a numpy scalar like the equivalent Python number.
             value = value.item()
+        value = self._rounded(value)
         shown = self.format.format(value) if isinstance(self.format, str) else self.format(value)
         return f"{shown} {self.unit}" if self.unit else shown
+
+    def _rounded(self, value: Any) -> Any:
+        """Return a float without the noise of binary arithmetic, as in 0.1 + 0.2 or 0.1 + 0.2 - 0.3."""
+        if not isinstance(value, float):
+            return value
+        sizes = sorted(abs(each) for each in self.values if isinstance(each, float))
+        return 0.0 if len(sizes) > 1 and abs(value) < 1e-13 * sizes[1] else float(f"{value:.13g}")
+
+    def _position_for(self, value: Any) -> Any:
+        """Return the position that differs from a value only by rounding, or else the value itself."""
+        if value in self.values:
+            return value
+        return next((each for each in self.values if self._rounded(each) == self._rounded(value)), value)
 
     def _live_values(self) -> list[Any]:
         """Return the slider's positions in Jupyter: its values, and round numbers between each two neighbours."""
         if not self.limits:
             return [*self.values]
         is_short_count = self.whole and self.limits[1] - self.limits[0] <= LIVE_POSITIONS / 2
-        stops = sorted({*self.values, *(self.limits if is_short_count else ())})
+        stops = sorted({*map(self._rounded, self.values), *(self.limits if is_short_count else ())})
         positions = set(self.values)
         for low, high in itertools.pairwise(stops):
             for number in map(_plain, _round_numbers(low, high, math.ceil(LIVE_POSITIONS / (len(stops) - 1)))):
                 with suppress(ValueError):  # A format such as "{:d}" refuses a fraction, and others round it.
                     if self._read(self.words(number)) == (number, ""):
-                        positions.add(number)
-        return sorted(positions, reverse=self.values[0] > self.values[-1])
+                        positions.add(self._position_for(number))
+        return sorted(positions, reverse=bool(self.values[0] > self.values[-1]))
 
     def _read(self, typed: str) -> tuple[float | None, str]:
         """Return the value that a reader typed, or None if it isn't a number, and a note if it can't be used as is."""
@@ -190,7 +206,7 @@ class Interactive(Shown):
         settings = {dial.name: dial.default for dial in self.dials}
         for name, value in values.items():
             dial = next((dial for dial in self.dials if dial.name == name), None)
-            if dial is None or value not in dial.values:
+            if dial is None or (value := dial._position_for(value)) not in dial.values:
                 choices = dial.values if dial else list(settings)
                 raise ValueError(f"`{name}` must be one of {choices}, got {value!r}")
             settings[name] = value
@@ -218,7 +234,7 @@ class Interactive(Shown):
     def _render(self) -> str:
         default = self.frame()
         elements: dict[str, int] = {}
-        frames, summaries, descriptions, height = [], [], [], default.drawing.height
+        frames, summaries, descriptions, places, height = [], [], [], [], default.drawing.height
         for settings in self:
             frame = self.frame(**settings)
             if frame.drawing.width != default.drawing.width:
@@ -230,7 +246,8 @@ class Interactive(Shown):
             frames.append([elements.setdefault(element, len(elements)) for element in frame.drawing.elements])
             summaries.append(frame.summary)
             descriptions.append(frame.drawing.description)
-        table = {
+            places.append(handles_in(frame.drawing))
+        table: dict[str, Any] = {
             "alt": self.alt,
             "values": [[dial.words(value) for value in dial.values] for dial in self.dials],
             "summaries": summaries,
@@ -239,7 +256,16 @@ class Interactive(Shown):
             "elements": list(elements),
         }
         controls = f'<div class="ds-dials">{"".join(map(self._control, self.dials))}</div>'
-        script = f"<script>{_script().replace('IDENTIFIER', self.identifier)}</script>"
+        script = f"<script>{_script('interactive.js').replace('IDENTIFIER', self.identifier)}</script>"
+        if dragged := sorted(set().union(*places)):
+            names = [dial.name for dial in self.dials]
+            if not set(dragged) <= set(names):
+                raise ValueError(f"`drag` must name one of the dials {names}, got {dragged}")
+            table["handles"] = {
+                name: {"slider": names.index(name), "places": [each.get(name) for each in places]} for name in dragged
+            }
+            figure = f'document.currentScript?.closest("figure") ?? document.getElementById("{self.identifier}")'
+            script += f'<script>"use strict";{{{_script("handles.js")}\nonPage({figure});}}</script>'
         return self._figure(default, height, max(summaries, key=len), controls, _data(table) + script)
 
     @DIAL_FIGURE.attach
@@ -324,9 +350,12 @@ class Interactive(Shown):
                     return
                 number, note = dial._read(change.new)
                 if number is not None:
-                    values = sorted({number, *(value for _, value in slider.options)})
+                    number, old = dial._position_for(number), [value for _, value in slider.options]
+                    values = sorted({number, *old}, reverse=bool(old[0] > old[-1]))
+                    slider.unobserve(redraw, names="value")  # New options select the first, which mustn't be drawn.
                     slider.options = [(_label(dial.words(value)), value) for value in values]
                     slider.value = number
+                    slider.observe(redraw, names="value")
                 redraw(note=note)
                 field.value = ""
 
@@ -337,7 +366,24 @@ class Interactive(Shown):
             slider.observe(redraw, names="value")
         redraw()
         rows = [sliders[dial.name] if isinstance(dial.default, str) else with_field(dial) for dial in self.dials]
-        return ipywidgets.VBox([*rows, picture])
+        pointer = [self._pointer(sliders)] if "data-dial=" in picture.value else []
+        return ipywidgets.VBox([*rows, *pointer, picture])
+
+    def _pointer(self, sliders: dict[str, Any]) -> Any:
+        """Return an invisible widget that moves a slider when the reader drags its handle in the picture."""
+
+        def move(widget: object, pointer: dict[str, Any], buffers: object) -> None:
+            name, settings = pointer["dial"], {name: slider.value for name, slider in sliders.items()}
+            distances = {}
+            for value in next(dial.values for dial in self.dials if dial.name == name):
+                with suppress(Exception):  # With another dial's typed value, some positions may have no picture.
+                    place = handles_in(self._drawn(settings | {name: value}).drawing)[name]
+                    distances[value] = math.dist(place, (pointer["x"], pointer["y"]))
+            sliders[name].value = min(distances, key=distances.__getitem__, default=settings[name])
+
+        widget = _pointer_class()()
+        widget.on_msg(move)
+        return widget
 
     def _repr_mimebundle_(self, include: object = None, exclude: object = None) -> dict[str, object]:
         bundle = super()._repr_mimebundle_()
@@ -526,7 +572,14 @@ def dial_stylesheet() -> str:
 
 
 @cache
-def _script() -> str:
-    """Return ``interactive.js`` without its comments and indentation."""
-    lines = (re.sub(r"^\s*//.*$", "", line).strip() for line in resource("interactive.js").splitlines())
+def _pointer_class() -> Any:
+    """Return the class of a widget that reports the pointer. anywidget is slow to import."""
+    script = _script("handles.js") + "\nexport default { render: inWidget };"
+    return type("Pointer", (import_module("anywidget").AnyWidget,), {"_esm": script})
+
+
+@cache
+def _script(name: str) -> str:
+    """Return a script of this package without its comments and indentation."""
+    lines = (re.sub(r"^\s*//.*$", "", line).strip() for line in resource(name).splitlines())
     return "\n".join(line for line in lines if line)

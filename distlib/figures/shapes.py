@@ -20,6 +20,7 @@ from math import atan2, cos, dist, hypot, sin, tau
 from typing import Any, TypeVar
 
 from distlib.figures import svg
+from distlib.figures._handles import handle
 from distlib.figures.figure import Figure
 from distlib.figures.labels import Box
 from distlib.figures.svg import Drawing, Point, text_width
@@ -46,6 +47,7 @@ def ring(
     arcs: Iterable[tuple[float, float, str]] = (),
     arrows: Iterable[Sequence[Any]] = (),
     legend: Mapping[str, str] | None = None,
+    drag: Mapping[str, Any] | None = None,
 ) -> Figure:
     """Draw a ring, whose positions run clockwise from 0 at the top.
 
@@ -68,6 +70,8 @@ def ring(
         At most 40 arrows across the ring, between different positions.
     legend : mapping or None
         The meaning of each tone.
+    drag : mapping or None
+        The position of each dial's handle, by the dial's name. The reader can then drag or click on the ring.
 
     Returns
     -------
@@ -111,6 +115,8 @@ def ring(
         tail, head = _on_ring(turn(start), _RADIUS - 5), _on_ring(turn(end), _RADIUS - 5)
         inwards = _between(_between(tail, head, 0.5), _on_ring(0, 0), 0.5)
         canvas.line(_curve(tail, inwards, head), *label, has_head=True)
+    for dial, position in (drag or {}).items():
+        canvas.handle(dial, _around(_on_ring(turn(position), _RADIUS - 6), (18, 18)))
     return Figure(canvas.finish("Ring", legend, 2 * _RADIUS + 96), alt=alt, caption=caption)
 
 
@@ -123,6 +129,7 @@ def graph(
     labels: Mapping[Any, Any] | None = None,
     directed: bool = True,
     legend: Mapping[str, str] | None = None,
+    drag: Mapping[str, Any] | None = None,
 ) -> Figure:
     """Draw a small graph, such as a state diagram or a tree. An edge bends to avoid other nodes and edges.
 
@@ -143,6 +150,8 @@ def graph(
         Whether the edges have arrowheads.
     legend : mapping or None
         The meaning of each tone.
+    drag : mapping or None
+        The node that is each dial's handle, by the dial's name. The reader can then click on another node.
 
     Returns
     -------
@@ -177,6 +186,8 @@ def graph(
             raise ValueError(f"there is no room for the edge from {source!r} to {target!r}; change `places`")
         routes.append(route)
         canvas.line(route, *label, has_head=directed)
+    for dial, name in (drag or {}).items():
+        canvas.handle(dial, boxes[name])
     return Figure(canvas.finish("Graph", legend), alt=alt, caption=caption)
 
 
@@ -187,6 +198,7 @@ def rows(
     alt: str,
     columns: Iterable[Any] = (),
     legend: Mapping[str, str] | None = None,
+    drag: Mapping[str, Any] | None = None,
 ) -> Figure:
     """Draw rows of equal boxes, such as logs, quorums or the blocks of a stripe.
 
@@ -203,6 +215,8 @@ def rows(
         The columns' headings.
     legend : mapping or None
         The meaning of each tone.
+    drag : mapping or None
+        The ``(row name, column index)`` of each dial's handle, by the dial's name. The reader can then drag it.
 
     Returns
     -------
@@ -236,6 +250,9 @@ def rows(
         for column, label in enumerate(row):
             if label is not None:
                 canvas.box(_around((left + (column + 0.5) * step, y), (step - 5, height)), label, corner=3)
+    for dial, (name, column) in (drag or {}).items():
+        y = height / 2 + [*boxes].index(name) * (height + 8)
+        canvas.handle(dial, _around((left + (column + 0.5) * step, y), (step - 5, height)))
     return Figure(canvas.finish("Rows of boxes", legend), alt=alt, caption=caption)
 
 
@@ -278,6 +295,10 @@ class _Canvas:
         """Draw a small square, which may overlap others."""
         self.taken.append(_around(centre, (12, 12)))  # with room for a label's halo
         self.front.append(_outline(_around(centre, (7, 7)), tone, 0))
+
+    def handle(self, dial: str, box: Box) -> None:
+        """Put a dial's handle around a box."""
+        self.front.append(handle(dial, Box(box.left - 4, box.top - 4, box.right + 4, box.bottom + 4)))
 
     def line(self, points: Sequence[Point], label: Any = "", *, has_head: bool = False) -> None:
         """Draw a line through some points. Its label interrupts it, or else stands beside it."""

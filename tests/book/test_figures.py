@@ -15,6 +15,7 @@ from distlib.figures.spacetime import spacetime
 from distlib.figures.table import matrix
 from tests.figures.samples import phase, two_phase_commit
 from tests.figures.test_interactive import dials, draw
+from tests.figures.test_marks import cut_off
 
 pytestmark = pytest.mark.browser
 
@@ -133,6 +134,47 @@ def test_the_slider_of_a_tall_diagram_stays_within_reach_at_the_diagrams_end(rea
     header = page.locator(".bd-header-article").bounding_box()
     assert figure.bounding_box()["y"] < 0
     assert figure.get_by_role("slider").bounding_box()["y"] >= header["y"] + header["height"]
+
+
+def test_dragging_a_mark_in_a_stretched_plot_moves_its_slider(browser, tmp_path):
+    page = visit(browser, cut_off().save(tmp_path / "plot.html").as_uri()).page
+    page.locator(".ds-choices").get_by_text("2").click()
+    slider, halo = page.get_by_role("slider", name="cut"), page.locator(".ds-handle > :last-child")
+    slider.fill("2")
+    target = halo.bounding_box()
+    slider.fill("0")
+    halo.hover()
+    page.mouse.down()
+    page.mouse.move(target["x"] + 40, target["y"] + 30, steps=5)
+    page.mouse.up()
+    page.mouse.move(0, target["y"])
+    assert page.locator("output").inner_text() == "Slope 2, cut at 5."
+    assert slider.input_value() == "2"
+    page.context.close()
+
+
+def test_a_finger_drags_a_mark_sideways_and_still_scrolls_the_page(browser, tmp_path):
+    context = browser.new_context(viewport={"width": 390, "height": 800}, has_touch=True, is_mobile=True)
+    page = context.new_page()
+    page.goto(cut_off().save(tmp_path / "plot.html").as_uri())
+    page.add_style_tag(content="body { height: 3000px; }")
+    session, box = context.new_cdp_session(page), page.locator(".ds-handle").bounding_box()
+
+    def swipe(x, y, right, down):
+        for step in range(11):
+            point = {"x": x + right * step / 10, "y": y + down * step / 10}
+            session.send(
+                "Input.dispatchTouchEvent", {"type": "touchMove" if step else "touchStart", "touchPoints": [point]}
+            )
+        session.send("Input.dispatchTouchEvent", {"type": "touchEnd", "touchPoints": []})
+
+    swipe(box["x"] + 22, box["y"] + 22, 220, -40)
+    page.get_by_role("status").filter(has_text="cut at 9").wait_for()
+    assert page.evaluate("scrollY") == 0
+    swipe(80, box["y"] + 60, 4, -120)
+    page.wait_for_function("scrollY > 0")
+    assert page.locator("output").inner_text() == "Slope 1, cut at 9."
+    context.close()
 
 
 def test_figures_on_one_page_are_independent(opened: Visit) -> None:

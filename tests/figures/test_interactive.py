@@ -325,3 +325,20 @@ def test_a_slow_model_is_drawn_only_when_its_slider_is_released(monkeypatch, sec
 def test_the_summary_comes_between_the_dials_and_the_picture():
     html = figure().html
     assert html.index("<input") < html.index("<output") < html.index("<svg")
+
+
+def test_typing_a_number_draws_only_its_picture_and_keeps_the_direction_of_the_slider():
+    row, picture = Interactive(line, [Dial("slope", (5, 2, 1), 2)], **WORDS).widget().children
+    slider, field = row.children
+    shown = []
+    picture.observe(lambda change: shown.extend(re.findall(r"<output[^>]*>([^<]*)", change.new)), "value")
+    field.value = "3"
+    assert shown == ["It ends at 3."]
+    assert [value for _, value in slider.options] == [5, 3, 2, 1]
+
+
+def test_a_numpy_range_is_labelled_and_chosen_without_its_rounding_errors():
+    dial = Dial("n", np.arange(-0.3, 0.35, 0.1), 0.3, limits=(-1, 1))
+    assert [dial.words(value) for value in dial.values] == ["-0.3", "-0.2", "-0.1", "0.0", "0.1", "0.2", "0.3"]
+    assert dial.position == 6
+    assert np.diff(live_positions(dial)).min() > 0.001
