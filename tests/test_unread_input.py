@@ -12,8 +12,8 @@ import pytest
 
 from distlib.caching.distribution.__main__ import main as trace_command
 from distlib.judge import main as judge_command
+from distlib.planning import load_deployment
 from distlib.planning.__main__ import _main as planning_command
-from distlib.planning._config import read_plan
 
 CHANGES = ("rename", "empty", "null", "remove")
 NEW_NAME = "zebra"
@@ -157,7 +157,7 @@ def test_the_planning_command_names_a_column_of_round_trips_whose_loss_changes_i
     def outcome(rows):
         (tmp_path / "trips.csv").write_text(as_csv(rows), "utf-8")
         try:
-            delays = read_plan(tmp_path / "plan.toml").deployment.delays
+            delays = load_deployment(tmp_path / "plan.toml").deployment.delays
         except ValueError as error:
             return str(error)
         return {(frozenset(pair), delay) for pair, delay in delays.items()}

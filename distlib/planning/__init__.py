@@ -4,6 +4,7 @@ Describe the system once as a `Deployment`, and then ask it about availability, 
 capacity and placement. Each model has a module of its own, whose docstring gives the formula and its source.
 """
 
+from distlib.planning._loading import Report, load_deployment
 from distlib.planning._outages.result import replay_outages
 from distlib.planning.availability import HOURS_PER_YEAR, Downtime, Failures
 from distlib.planning.capacity import Strategy, optimal_strategy
@@ -42,4 +43,6 @@ __all__ = [
     "miss_probability",
     "LEVELS",
     "replay_outages",
+    "load_deployment",
+    "Report",
 ]

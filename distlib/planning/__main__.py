@@ -11,7 +11,7 @@ from pathlib import Path
 
 from distlib._console import interpreter, is_closed_pipe
 from distlib.planning import _config, _report
-from distlib.planning._files import MAX_BYTES, InputError, InputErrors
+from distlib.planning._files import MAX_BYTES, InputError
 from distlib.planning._outages import sources
 from distlib.planning._page import as_html, is_report
 
@@ -21,13 +21,12 @@ _EXAMPLE = """\
 # Write each value in quotes with its unit: us, ms, s, min, h, days, weeks, months, years or %.
 version = 1
 name = "Orders database"
-protocol = "etcd"  # or "raft" for the textbook protocol, or "leaderless" for Dynamo-style quorums
+protocol = "etcd"  # or "raft" (the textbook protocol), "consul", "postgresql", "kafka" or "leaderless" (Dynamo-style)
 
 # Each replica is a path, region/zone/node. Replicas with a common prefix fail together when that place fails.
 replicas = ["east/a/1", "east/b/1", "central/a/1", "central/b/1", "west/a/1"]
 # witnesses = ["west/a/1"]  # for "raft": the replicas that vote but store no data
 leader = "east/a/1"  # the preferred leader
-# leader_saves_first = true  # for "raft": the leader sends a write only after saving it, as in PostgreSQL
 failover = "10 s"  # from the leader's failure until clients are served again
 clients = ["east", "central", "west"]  # where latency is predicted
 # endpoints = ["east/a/1", "east/b/1"]  # for "etcd": the members that clients use, if not just the leader
@@ -84,7 +83,7 @@ def _parser() -> argparse.ArgumentParser:
         description="Predict a deployment's downtime, its latency in each client region, and the outages it survives.",
         epilog=f"The limits are {_config.MAX_REPLICAS} replicas, {_config.MAX_CLIENTS} client regions and "
         f"{MAX_BYTES // 1000} kB per file, except that a list of outages can have {sources.MAX_ROWS:,} rows and "
-        f"{sources.MAX_BYTES // 10**6} MB. The exit status is 0 on success and 2 if the input is refused.",
+        f"{sources.MAX_BYTES // 10**6} MB. The exit status is 0 on success, and 2 if the input is refused or in doubt.",
     )
     parser.add_argument(
         "file",
@@ -111,7 +110,8 @@ def _write_example() -> None:
     print(f"An example has been written to {path}. Edit it, and then run: {command}")
 
 
-def _print_report(path: Path, as_json: bool, page: Path | None) -> None:
+def _print_report(path: Path, as_json: bool, page: Path | None) -> int:
+    """Print the report, and return the exit status."""
     if page and page.is_file() and page.stat().st_size and not is_report(page):
         raise InputError(page, "The HTML page would overwrite this file, which isn't a report. Choose another name.")
     plan = _config.read_plan(path)
@@ -120,6 +120,11 @@ def _print_report(path: Path, as_json: bool, page: Path | None) -> None:
         page.write_text(as_html(plan, results), encoding="utf-8", errors="replace")
     print(json.dumps(_report.as_data(plan, results), indent=2) if as_json else _report.as_text(plan, results))
     sys.stdout.flush()
+    doubts = [each.reason for each in plan.withheld if each.is_doubt]
+    if doubts:
+        summary = f"{path}: Some figures are withheld. The report says what to change in order to get them."
+        print("\n\n".join(doubts) if as_json else summary, file=sys.stderr)
+    return 2 if doubts else 0
 
 
 def _main(arguments: list[str]) -> int:
@@ -135,9 +140,9 @@ def _main(arguments: list[str]) -> int:
         if options.file is None:
             _write_example()
         else:
-            _print_report(options.file, options.json, options.html)
+            return _print_report(options.file, options.json, options.html)
     except ValueError as error:
-        print(error if isinstance(error, InputError | InputErrors) else f"{options.file}: {error}", file=sys.stderr)
+        print(error if isinstance(error, InputError) else f"{options.file}: {error}", file=sys.stderr)
         return 2
     except OSError as error:
         if is_closed_pipe(error):  # The reader, such as `head`, has exited, and flushing on exit would fail again.

@@ -7,10 +7,11 @@ from pathlib import Path
 
 from distlib._reading.times import SECONDS
 from distlib.planning import _doubts, _places, _rates, _round_trips, _toml, _units
-from distlib.planning._files import InputError, InputErrors, shortened, suggestion
+from distlib.planning._doubts import Withheld
+from distlib.planning._files import InputError, shortened, suggestion
 from distlib.planning._network import Duration
 from distlib.planning._outages.settings import replay_table
-from distlib.planning._report import Plan, quorum_problem
+from distlib.planning._report import SYSTEMS, UNMODELLED, Plan, quorum_problem
 from distlib.planning._toml import Entry
 from distlib.planning.availability import Failures
 from distlib.planning.deployment import Deployment
@@ -31,13 +32,19 @@ _SETTINGS = (
     "witnesses",
     "leader",
     "leader_saves_first",
+    "synchronous_commit",
     "failover",
     "clients",
     "endpoints",
     "disk",
     "disk_stalls",
 )
-_PROTOCOLS = ("raft", "etcd", "leaderless")
+_ONLY_FOR = {
+    "witnesses": ("raft", "consul", "postgresql"),
+    "endpoints": ("etcd",),
+    "synchronous_commit": ("postgresql",),
+}
+"""The settings that only some protocols have."""
 _TABLES = ("quorums", "failures", "round_trips", "load", "outages")
 _LEVELS = {
     1: {"node": "*"},
@@ -50,22 +57,26 @@ _RESERVED = (*_LEVELS[4], "all", *_round_trips.SETTINGS)
 
 
 def read_plan(path: Path) -> Plan:
-    """Return the plan that a TOML file describes, or raise a ValueError that points to the mistakes and doubts."""
+    """Return the plan that a TOML file describes, or raise a ValueError that points to a mistake in that file.
+
+    A doubt, or a mistake in another file that this one names, only withholds the figures that depend on it.
+    """
     root = _load_toml(path)
     settings = _settings(root)
     replicas = _replicas(root.require("replicas", '["east/a/1", "east/b/1", "east/c/1"]'))
     names = list(replicas)
     protocol = _protocol(settings)
-    has_leader = protocol != "leaderless"
+    has_leader, has_downtime = protocol != "leaderless", protocol not in UNMODELLED
     witnesses = _witnesses(settings.get("witnesses"), names)
     holders = [name for name in names if name not in witnesses]
     write, read = _quorum_sizes(settings.get("quorums"), len(names), len(witnesses), protocol)
-    if "failures" not in settings:
+    if has_downtime and "failures" not in settings:
         raise root.error(
             'The failure rates are missing. Add [failures.node] with availability = "99.9 %" and mttr = "1 h".'
         )
-    outages = _outages(settings["failures"], names)
-    failover = _failover(root.require("failover", '"10 s"')) if has_leader else 0.0
+    outages = _outages(settings["failures"], names) if "failures" in settings else {}
+    failover = _failover(root.require("failover", '"10 s"')) if has_leader and has_downtime else 0.0
+    withheld = [] if has_downtime else [Withheld(("downtime", "replay"), UNMODELLED[protocol], is_doubt=False)]
 
     clients: dict[str, Entry] = {}
     disk: Duration = 0.0
@@ -76,8 +87,14 @@ def read_plan(path: Path) -> Plan:
             clients = _place_list(settings["clients"], MAX_CLIENTS)
         elif len(clients) > MAX_CLIENTS:
             raise table.error(f"The limit is {MAX_CLIENTS} client regions. List the ones that matter in `clients`.")
-        round_trips = _round_trips.read_round_trips(table, replicas, clients)
-        disk = _round_trips.varying_duration(root.require("disk", '"2 ms"'), "A disk write")
+        try:
+            round_trips = _round_trips.read_round_trips(table, replicas, clients)
+        except InputError as error:
+            if error.path == path:
+                raise
+            round_trips.doubts.append(error)
+        if protocol != "kafka" or "disk" in settings:  # By default, Kafka doesn't wait for an fsync.
+            disk = _round_trips.varying_duration(root.require("disk", '"2 ms"'), "A disk write")
         if "disk_stalls" in settings:
             disk = _stalling(disk, settings["disk_stalls"])
         if has_leader:
@@ -88,29 +105,35 @@ def read_plan(path: Path) -> Plan:
                 f"`{key}` is used to predict latency, but the round-trip times are missing. Add a [round_trips] table."
             )
 
+    leader = _leader(settings["leader"], names, witnesses) if "leader" in settings else ""
+    saves_first = _saves_first(settings.get("leader_saves_first"), protocol)
     throughput, service_times = _load(settings.get("load"))
+    is_asynchronous = leader and write == 1 and not has_downtime
     deployment = Deployment(
         names,
         outages=outages,
         delays=round_trips.delays,
-        disks={"": disk},
-        write=at_least(write, holders),
+        disks={"": disk} if _followers_flush(settings.get("synchronous_commit")) else {"": 0.0, leader: disk},
+        write=at_least(write, [leader] if is_asynchronous else holders),
         read=at_least(read, names),
         service_times=service_times,
         clients=list(clients),
     )
-    leader = _leader(settings["leader"], names, witnesses) if "leader" in settings else ""
-    doubts = [*_doubts.misspelt_domains(replicas, _distinct_places(settings, outages)), *round_trips.doubts]
-    if protocol == "raft" and "witnesses" not in settings:
-        doubts += _doubts.undeclared_witnesses(replicas, leader)
+    timed = _places.all_domains(place for pair in round_trips.delays for place in pair)
+    withheld += _doubts.misspelt_domains(replicas, _distinct_places(settings, outages), timed)
+    withheld += [Withheld(("latency",), str(error)) for error in round_trips.doubts]
+    if protocol in _ONLY_FOR["witnesses"] and "witnesses" not in settings:
+        withheld += _doubts.undeclared_witnesses(replicas, leader)
+    if protocol == "raft":
+        withheld += _doubts.unnamed_system(settings, len(holders), "disk" in settings and disk == 0)
     replay = None
-    if recorded := settings.get("outages"):
+    if has_downtime and (recorded := settings.get("outages")):
         try:
             replay = replay_table(recorded, len(holders), write)
         except InputError as error:
-            doubts.append(error)
-    if doubts:
-        raise InputErrors(doubts)
+            withheld.append(Withheld(("replay",), str(error)))
+    ignored = [] if has_downtime else [key for key in ("failover", "failures", "outages") if key in settings]
+    present = {"downtime": True, "latency": bool(clients), "replay": "outages" in settings}
     return Plan(
         name=settings["name"].string() if "name" in settings else path.stem,
         deployment=deployment,
@@ -122,9 +145,10 @@ def read_plan(path: Path) -> Plan:
         throughput=throughput,
         assumptions=tuple(_infallible_levels(names, outages)),
         round_trips=round_trips.used,
-        unused=tuple(round_trips.unused),
-        leader_saves_first=_saves_first(settings.get("leader_saves_first"), protocol),
+        unused=(*ignored, *round_trips.unused),
+        leader_saves_first=saves_first,
         replay=replay,
+        withheld=tuple(each._replace(figures=tuple(filter(present.get, each.figures))) for each in withheld),
     )
 
 
@@ -216,24 +240,38 @@ def _infallible_levels(replicas: list[str], outages: dict[str, Failures]) -> lis
 
 def _protocol(settings: dict[str, Entry]) -> str:
     protocol = settings["protocol"].string().lower() if "protocol" in settings else "raft"
-    if protocol not in _PROTOCOLS:
-        advice = suggestion(protocol, _PROTOCOLS)
+    if protocol not in SYSTEMS:
+        advice = suggestion(protocol, SYSTEMS)
         raise settings["protocol"].error(f"There is no model of the protocol {shortened(protocol)!r}. {advice}")
     for key in ("leader", "failover", "load"):
         if protocol == "leaderless" and key in settings:
             raise settings[key].error(f'`{key}` applies only to a service with a leader. Remove it, or use "raft".')
-    for key, needed in (("witnesses", "raft"), ("endpoints", "etcd")):
-        if key in settings and protocol != needed:
-            raise settings[key].error(f'`{key}` applies only to protocol = "{needed}". Remove it, or use "{needed}".')
+    for key, protocols in _ONLY_FOR.items():
+        if key in settings and protocol not in protocols:
+            choices = " or ".join(f'"{each}"' for each in protocols)
+            raise settings[key].error(
+                f"`{key}` applies only to protocol = {choices}. Remove it, or change the protocol."
+            )
     return protocol
 
 
 def _saves_first(entry: Entry | None, protocol: str) -> bool:
+    usual = protocol in ("consul", "postgresql")
     if entry and not isinstance(entry.value, bool):
         raise entry.error("`leader_saves_first` must be true or false, without quotes.")
-    if entry and entry.value and protocol != "raft":
-        raise entry.error('`leader_saves_first` applies only to protocol = "raft". Remove it, or use "raft".')
-    return bool(entry and entry.value)
+    if entry and entry.value != usual and protocol != "raft":
+        raise entry.error(f'protocol = "{protocol}" already says when the leader saves. Remove this line.')
+    return bool(entry.value) if entry else usual
+
+
+def _followers_flush(synchronous_commit: Entry | None) -> bool:
+    level = synchronous_commit.string().lower() if synchronous_commit else "on"
+    if synchronous_commit and level not in ("on", "remote_write"):
+        raise synchronous_commit.error(
+            '`synchronous_commit` must be "on" or "remote_write". For remote_apply, "on" gives a lower bound. '
+            "For a commit that waits for no standby, remove this line and put write = 1 under [quorums]."
+        )
+    return level == "on"
 
 
 def _replica(entry: Entry, replicas: list[str], role: str) -> str:
@@ -276,7 +314,7 @@ def _quorum_sizes(table: Entry | None, replicas: int, witnesses: int, protocol: 
     """Return the sizes of the write quorum and the read quorum."""
     entries = table.table(("write", "read")) if table else {}
     majority = replicas // 2 + 1
-    sizes = dict.fromkeys(("write", "read"), majority)
+    sizes = {"write": replicas if protocol == "kafka" else majority, "read": majority}
     for key, entry in entries.items():
         written = str(entry.value).strip().lower()
         most = replicas - witnesses if key == "write" else replicas
@@ -295,9 +333,18 @@ def _quorum_sizes(table: Entry | None, replicas: int, witnesses: int, protocol: 
             )
         if protocol == "etcd" and choices[written] != majority:
             raise entry.error('etcd always uses a majority. Remove this line, or use protocol = "raft".')
+        if protocol == "kafka" and key == "write" and choices[written] not in (1, replicas):
+            raise entry.error(
+                'Kafka waits for every in-sync replica, whatever min.insync.replicas is. Write "all", or 1 for acks=1.'
+            )
         sizes[key] = choices[written]
+    if protocol in UNMODELLED:
+        return sizes["write"], sizes["read"]
     if protocol != "leaderless" and (problem := quorum_problem(replicas, sizes["write"], sizes["read"])):
-        raise entries[min(entries, key=sizes.__getitem__)].error(problem)
+        other = (
+            'If this isn\'t Raft, set protocol = "postgresql" or "kafka", where write = 1 is asynchronous replication.'
+        )
+        raise entries[min(entries, key=sizes.__getitem__)].error(f"{problem} {other}")
     if witnesses and sizes["read"] > sizes["write"]:
         raise entries["read"].error(
             "With witnesses, the election quorum can't be larger than the write quorum. Use majorities for both."

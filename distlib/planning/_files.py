@@ -16,18 +16,12 @@ class InputError(ValueError):
     """A mistake in an input file. Its text gives the file, the line if there is one, and what to do."""
 
     def __init__(self, path: Path, message: str, line: int = 0, text: str = "") -> None:
+        self.path = path
         place = f"{path}, line {line}" if line else str(path)
         quoted = text.split("\n")[line - 1].strip() if text and line else ""
         quoted = "".join(letter if letter.isprintable() else " " for letter in shortened(quoted, 110))
         cause, *settings = message.split("\n")
         super().__init__("\n".join([f"{place}: {cause}", *[f"  {line} | {quoted}"] * bool(quoted), *settings]))
-
-
-class InputErrors(ValueError):
-    """Several independent mistakes or doubts, which are reported together so that one more run is enough."""
-
-    def __init__(self, errors: Iterable[InputError]) -> None:
-        super().__init__("\n\n".join(map(str, errors)))
 
 
 def read_text(path: Path, max_bytes: int = MAX_BYTES) -> str:

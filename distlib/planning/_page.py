@@ -17,6 +17,7 @@ th,td{padding:.3em .5em;border-bottom:1px solid #8886;text-align:right}
 td,thead th{overflow-wrap:normal}
 th:first-child{text-align:left;white-space:pre-wrap}
 tbody th{font-weight:400}
+.withheld{white-space:pre-wrap}
 @media screen and (prefers-color-scheme:dark){:root{--ds-ink:#e6edf3;--ds-soft:#aab4be;--ds-faint:#4a535c;
 --ds-blue:#61a9f0;--ds-vermillion:#ff8f4f;--ds-green:#6ef28f;--ds-purple:#ea9bd5;--ds-ochre:#e8bf3a;--ds-slate:#a6b5b5}}
 """
@@ -35,6 +36,9 @@ def as_html(plan: Plan, results: dict[str, Forecast]) -> str:
     body += [f"<p>{escape(paragraph)}</p>" for paragraph in unused_input(plan)]
     for section in sections(plan, results):
         body.append(f"<h2>{escape(section.title)}</h2>")
+        if section.instead:
+            body += [f'<p class="withheld">{escape(paragraph)}</p>' for paragraph in section.instead]
+            continue
         for drawing in plots.get(section.title, ()):
             box = scroll_box(drawing, f"plot-{len(body)}", f"{section.title}. The table below gives the numbers.")
             body.append(f'<figure class="ds-figure">{box}</figure>')

@@ -4,10 +4,11 @@ from __future__ import annotations
 
 import math
 import textwrap
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple, cast
 
+from distlib.planning._doubts import Figures, Withheld
 from distlib.planning._network import Pair
 from distlib.planning._outages.result import OutageReplay, designs, sampling_remarks, what_was_read
 from distlib.planning._round_trips import RoundTrip
@@ -18,6 +19,22 @@ from distlib.planning.latency import Latency, mixture
 from distlib.planning.staleness import miss_probability
 
 PERCENTILES = {"p50": 0.5, "p90": 0.9, "p99": 0.99, "p99.9": 0.999}
+SYSTEMS = {
+    "raft": "Raft",
+    "etcd": "etcd",
+    "consul": "Consul's Raft",
+    "postgresql": "PostgreSQL",
+    "kafka": "Kafka",
+    "leaderless": "A leaderless store",
+}
+"""The values of `protocol`, and the name that the report gives each."""
+UNMODELLED = {
+    "postgresql": "PostgreSQL's downtime isn't predicted, because it depends on the tool or the person that promotes a "
+    "standby, and not on a vote among the replicas.",
+    "kafka": "Kafka's downtime isn't predicted, because it depends on the controller, which replaces a failed leader "
+    "and removes failed followers from the in-sync set.",
+}
+"""The systems for which only the latency is predicted, with the reason."""
 _COLUMNS = 88
 _MOST_LISTED = 15
 
@@ -42,6 +59,11 @@ class Plan:
     unused: tuple[str, ...] = ()
     leader_saves_first: bool = False
     replay: OutageReplay | None = None
+    withheld: tuple[Withheld, ...] = ()
+
+    def reasons(self, figures: Figures) -> list[str]:
+        """Return the reasons for which some figures are withheld. If there are none, the figures may be shown."""
+        return [each.reason for each in self.withheld if figures in each.figures]
 
     @property
     def has_leader(self) -> bool:
@@ -63,6 +85,7 @@ class Forecast:
     """The predictions for one kind of operation.
 
     `spare` gives the number of further replicas that can fail during each outage, or -1 if no quorum remains.
+    Consult `Plan.reasons` before showing a figure.
     """
 
     downtime: Downtime
@@ -83,11 +106,15 @@ class Forecast:
 
 
 class Section(NamedTuple):
-    """One table of the report. Its first row holds the column headings. Prose is aligned on the left."""
+    """One table of the report. Its first row holds the column headings. Prose is aligned on the left.
+
+    If its figures are withheld, it has no rows, and `instead` holds the paragraphs that take their place.
+    """
 
     title: str
     rows: list[list[str]]
     is_prose: bool = False
+    instead: tuple[str, ...] = ()
 
 
 def quorum_problem(replicas: int, write: int, read: int) -> str | None:
@@ -135,21 +162,21 @@ def _forecast(plan: Plan, operation: Operation) -> Forecast:
         without_quorum,
         system.quorum(needed).fault_tolerance(),
         system.outages_survived(needed),
-        {client: _latency(plan, client, operation) for client in system.clients},
+        {client: _latency(plan, client, operation) for client in system.clients if not plan.reasons("latency")},
     )
 
 
 def _latency(plan: Plan, client: str, operation: Operation) -> Latency:
     system = plan.deployment
-    if plan.protocol == "raft":
-        saves_first = plan.leader_saves_first
-        return system.raft_latency(client, plan.leader, leader_saves_first=saves_first, throughput=plan.throughput)
+    if not plan.has_leader:
+        return system.quorum_latency(client, operation)
     if plan.protocol == "etcd":
         members = plan.endpoints or [plan.leader]
         return mixture(
             [(1, system.etcd_latency(client, plan.leader, via=name, throughput=plan.throughput)) for name in members]
         )
-    return system.quorum_latency(client, operation)
+    saves_first = plan.leader_saves_first
+    return system.raft_latency(client, plan.leader, leader_saves_first=saves_first, throughput=plan.throughput)
 
 
 def description(plan: Plan) -> str:
@@ -166,16 +193,22 @@ def description(plan: Plan) -> str:
     roles += " The leader saves each write before it sends it." * plan.leader_saves_first
     if plan.protocol == "etcd" and plan.deployment.clients:
         roles = f" Clients send their writes to {', '.join(plan.endpoints) or 'the leader'}."
+    system = SYSTEMS[plan.protocol]
+    if plan.reasons("downtime"):
+        system = "A service" if plan.protocol == "raft" else system  # It may be in doubt whether this is Raft.
+        leader = f" The leader is {plan.leader}." * bool(plan.leader)
+        return f"{system} with {replicas}. A write waits for {write} of them.{leader}{roles}{load}"
     return (
-        f"{'etcd' if plan.protocol == 'etcd' else 'Raft'} with {replicas}, a write quorum of {write} and an election "
-        f"quorum of {read}. {leader}, and a failover takes {duration(plan.failover_seconds)}.{roles}{load}"
+        f"{system} with {replicas}, a write quorum of {write} and an election quorum of {read}. "
+        f"{leader}, and a failover takes {duration(plan.failover_seconds)}.{roles}{load}"
     )
 
 
 def notes(plan: Plan) -> list[str]:
     """Return the assumptions that a reader of the report needs to know."""
     found = []
-    if plan.is_flexible:
+    has_downtime = not plan.reasons("downtime")
+    if plan.is_flexible and has_downtime:
         bound = duration(60 * plan.deployment.downtime("read").minutes_per_year)
         is_large = len(plan.deployment.replicas) > _MAX_FLEXIBLE_REPLICAS
         usage = "which the report uses for so many replicas" if is_large else "whereas the report follows the leader"
@@ -184,13 +217,16 @@ def notes(plan: Plan) -> list[str]:
             f"Counting all the time without an election quorum gives an upper bound of {bound} a year, {usage}. "
             "An outage is listed as survived only if it leaves an election quorum."
         )
-    if plan.size("read") + plan.size("write") <= len(plan.deployment.replicas):
+    if not plan.has_leader and plan.size("read") + plan.size("write") <= len(plan.deployment.replicas):
         found.append(_stale_reads(plan))
-    found += [*plan.assumptions, *_replay_notes(plan), *_latency_notes(plan)]
-    found.append(
-        "Failure domains are assumed to fail independently, at constant rates. A few bad months can multiply the "
-        'downtime: see "A year of real outages" in the chapter "Availability and quorum probability".'
-    )
+    found += plan.assumptions if has_downtime else []
+    found += [] if plan.reasons("replay") else _replay_notes(plan)
+    found += [] if plan.reasons("latency") else _latency_notes(plan)
+    if has_downtime:
+        found.append(
+            "Failure domains are assumed to fail independently, at constant rates. A few bad months can multiply the "
+            'downtime: see "A year of real outages" in the chapter "Availability and quorum probability".'
+        )
     return found
 
 
@@ -222,7 +258,7 @@ def _latency_notes(plan: Plan) -> list[str]:
     if not plan.deployment.clients:
         return ["Latency isn't predicted, because the file has no [round_trips] table."]
     found = []
-    has_stalls = isinstance(plan.deployment.disks[""], Latency)
+    has_stalls = any(isinstance(disk, Latency) for disk in plan.deployment.disks.values())
     disks = () if has_stalls else plan.deployment.disks.values()
     times = {"the disk write": disks, "some round trips": plan.deployment.delays.values()}
     if fixed := [name for name, values in times.items() if any(isinstance(each, float) and each for each in values)]:
@@ -238,7 +274,7 @@ def _latency_notes(plan: Plan) -> list[str]:
         )
     if has_stalls:
         found.append("The model assumes independent stalls that cause no election and are no rarer than 1 in 10,000.")
-    else:
+    elif any(disks):
         found.append(
             "Under load, stalls beyond the disk's p99 can set the p99 of writes. Look at your longest fsyncs, and "
             "describe them in `disk_stalls`."
@@ -253,11 +289,14 @@ def _latency_notes(plan: Plan) -> list[str]:
         found.append(
             "The load adds only the queue for the leader's processor. Real writes also wait for a disk that is busy "
             "with earlier writes, which can multiply both the median and the tail. To include that wait, write "
-            'protocol = "etcd" or leader_saves_first = true, whichever describes your leader.'
+            'protocol = "etcd", "consul" or "postgresql", whichever describes your leader.'
         )
-    if plan.leader_saves_first and plan.throughput:
+    if plan.leader_saves_first and plan.throughput and plan.protocol != "consul":
         found.append(
-            "If equally fast disks are busy nearly all the time, PostgreSQL's writes can take a quarter longer. "
+            "If equally fast disks are busy nearly all the time, PostgreSQL's writes can take a quarter longer."
+        )
+    if plan.leader_saves_first and plan.throughput and plan.protocol != "postgresql":
+        found.append(
             "For HashiCorp's Raft, these latencies are only a lower bound, and the real p99 can be three times as high."
         )
     if plan.protocol == "etcd" or plan.leader_saves_first:
@@ -273,11 +312,28 @@ def _latency_notes(plan: Plan) -> list[str]:
 
 def sections(plan: Plan, results: dict[str, Forecast]) -> list[Section]:
     """Return the report's tables, with every number formatted."""
-    headings = [f"{operation}s" for operation in results]
+    tables = _instead(plan, "downtime", "Availability") or [_availability_section(plan, results)]
+    tables += _instead(plan, "latency", "Latency", tables) or _latency_sections(plan, results)
+    tables += [] if plan.reasons("downtime") else [_outage_section(plan, results)]
+    tables += _instead(plan, "replay", "Recorded outages", tables) or _replay_sections(plan.replay)
+    return tables
+
+
+def _instead(plan: Plan, figures: Figures, title: str, above: Sequence[Section] = ()) -> list[Section]:
+    """Return the section that takes the place of withheld figures, if there are any. No reason is given twice."""
+    reasons = plan.reasons(figures)
+    new = tuple(reason for reason in reasons if not any(reason in section.instead for section in above))
+    return [Section(title, [], instead=new or ("Left out for the reason given above.",))] if reasons else []
+
+
+def _availability_section(plan: Plan, results: dict[str, Forecast]) -> Section:
     columns = [_availability(plan, forecast) for forecast in results.values()]
-    tables = [
-        Section("Availability", [["", *headings], *([key, *(each[key] for each in columns)] for key in columns[0])])
-    ]
+    rows = [[key, *(each[key] for each in columns)] for key in columns[0]]
+    return Section("Availability", [["", *(f"{operation}s" for operation in results)], *rows])
+
+
+def _latency_sections(plan: Plan, results: dict[str, Forecast]) -> list[Section]:
+    tables = []
     for operation, forecast in results.items():
         rows = [
             [client, *(rounded(1000 * seconds) for seconds in _percentiles(latency).values())]
@@ -288,17 +344,21 @@ def sections(plan: Plan, results: dict[str, Forecast]) -> list[Section]:
     if plan.round_trips:
         time = "min / median / p99" if any(trip.seconds[1:] for trip in plan.round_trips.values()) else "time"
         tables.append(Section("Round trips used (ms)", [["between", time, "from"], *_round_trip_rows(plan)]))
-    replicas = plan.deployment.replicas
+    return tables
+
+
+def _outage_section(plan: Plan, results: dict[str, Forecast]) -> Section:
     outages = {"any one replica": [forecast.tolerated_failures - 1 for forecast in results.values()]}
     for place in results["write"].spare:
-        if place not in replicas:
+        if place not in plan.deployment.replicas:
             outages[place] = [forecast.spare[place] for forecast in results.values()]
     rows = [[place, *map(_verdict, spares)] for place, spares in outages.items()]
-    tables.append(Section("Outages survived", [["outage of", *headings], *rows]))
-    return tables + (_replay_sections(plan.replay) if plan.replay else [])
+    return Section("Outages survived", [["outage of", *(f"{operation}s" for operation in results)], *rows])
 
 
-def _replay_sections(replay: OutageReplay) -> list[Section]:
+def _replay_sections(replay: OutageReplay | None) -> list[Section]:
+    if replay is None:
+        return []
     read = [[label, text] for label, text in what_was_read(replay)]
     rows = [[design, minutes if isinstance(minutes, str) else rounded(minutes)] for design, minutes in designs(replay)]
     return [
@@ -371,7 +431,11 @@ def as_text(plan: Plan, results: dict[str, Forecast]) -> str:
     """Return the report for a terminal. It is plain ASCII, apart from the user's own names."""
     blocks = [f"{plan.name}\n{textwrap.fill(description(plan), _COLUMNS)}"]
     blocks += [textwrap.fill(paragraph, _COLUMNS) for paragraph in unused_input(plan)]
-    for title, rows, is_prose in sections(plan, results):
+    for title, rows, is_prose, instead in sections(plan, results):
+        if instead:  # The lines that a question offers must stay whole, so that they can be pasted.
+            paragraphs = [each if "\n" in each else textwrap.fill(each, _COLUMNS - 2) for each in instead]
+            blocks.append(title + "\n" + textwrap.indent("\n\n".join(paragraphs), "  "))
+            continue
         first, *others = (max(map(len, column)) for column in zip(*rows, strict=True))
         widths = [0 if is_prose else width for width in others]
         lines = ["   ".join([row[0].ljust(first), *map(str.rjust, row[1:], widths)]) for row in rows]
@@ -380,23 +444,28 @@ def as_text(plan: Plan, results: dict[str, Forecast]) -> str:
 
 
 def as_data(plan: Plan, results: dict[str, Forecast]) -> dict[str, Any]:
-    """Return the report as data for JSON. Each key names its unit."""
+    """Return the report as data for JSON. Each key names its unit, and a figure that is withheld has no key."""
+    figures: dict[str, Any] = {operation: {} for operation in results}
+    for operation, forecast in results.items():
+        figures[operation] |= {} if plan.reasons("downtime") else _downtime_data(forecast)
+        figures[operation] |= {} if plan.reasons("latency") else _latency_data(forecast)
     return {
         "version": 1,
         "name": plan.name,
         "protocol": plan.protocol,
         "replicas": list(plan.deployment.replicas),
         "leader": plan.leader or None,
-        "failover_seconds": plan.failover_seconds,
+        "failover_seconds": None if plan.protocol in UNMODELLED else plan.failover_seconds,
         "quorums": {"write": plan.size("write"), "read": plan.size("read")},
-        **{operation: _forecast_data(forecast) for operation, forecast in results.items()},
+        **figures,
+        "withheld": [each._asdict() for each in plan.withheld],
         "notes": notes(plan),
         "round_trips": [
             {"between": list(pair), "ms": [float(f"{1000 * each:.6g}") for each in trip.seconds], "from": trip.source}
             for pair, trip in plan.round_trips.items()
         ],
         "unused": list(plan.unused),
-        **({"replay": _replay_data(plan.replay)} if plan.replay else {}),
+        **({"replay": _replay_data(plan.replay)} if plan.replay and not plan.reasons("replay") else {}),
     }
 
 
@@ -405,7 +474,7 @@ def _replay_data(replay: OutageReplay) -> dict[str, Any]:
     return {**numbers, "read": dict(what_was_read(replay))}
 
 
-def _forecast_data(forecast: Forecast) -> dict[str, Any]:
+def _downtime_data(forecast: Forecast) -> dict[str, Any]:
     return {
         "availability": 1 - forecast.downtime.fraction,
         "unavailability": forecast.downtime.fraction,
@@ -418,6 +487,11 @@ def _forecast_data(forecast: Forecast) -> dict[str, Any]:
         "outages": {
             place: {"survives": spare >= 0, "spare_replicas": max(spare, 0)} for place, spare in forecast.spare.items()
         },
+    }
+
+
+def _latency_data(forecast: Forecast) -> dict[str, Any]:
+    return {
         "latency_ms": {
             client: {name: float(f"{1000 * seconds:.4g}") for name, seconds in _percentiles(latency).items()}
             for client, latency in forecast.latencies.items()

@@ -7,7 +7,7 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Literal, TypeAlias
 
-from distlib.planning import _batching, _commit, _places, availability, placement, repair, staleness
+from distlib.planning import _batching, _commit, _description, _places, availability, placement, repair, staleness
 from distlib.planning._network import Network, most_specific, most_specific_pair
 from distlib.planning.availability import HOURS_PER_YEAR, Downtime, Failures, _Component
 from distlib.planning.capacity import Strategy, optimal_strategy
@@ -22,6 +22,14 @@ Operation: TypeAlias = Literal["read", "write", "recovery"]
 _OPERATIONS = ("read", "write", "recovery")
 _MAX_REPLICAS = 128
 _MAX_GROUPS = 8
+_TABLES = {
+    **dict.fromkeys(("outages", "losses", "partitions"), "{'*': Failures.from_availability(0.999)}"),
+    **dict.fromkeys(("delays", "write_delays"), "{('', ''): 0.0005} for a one-way delay of 0.5 ms everywhere"),
+    **dict.fromkeys(("disks", "service_times"), "{'': 0.002} for 2 ms everywhere"),
+    "packet_loss": "{('', ''): 0.01}",
+    "groups": "{'version 2': ['east/1', 'west/1']}",
+}
+"""The arguments that are dictionaries, with an example of each."""
 
 
 @dataclass(frozen=True)
@@ -32,9 +40,13 @@ class Deployment:
     region ``"east"``, and ``""`` for anything that all the replicas share. Delays are in seconds, and failure and
     repair times are in hours. Use `dataclasses.replace` to try a variation.
 
-    A misspelt place is an error. A client or coordinator must be in a place that `replicas`, `delays` or `clients`
-    mentions, unless the delays are the same wherever it is. The name ``"client"`` stands for a client in no
-    particular place, and is always accepted.
+    A place or a wildcard that matches nothing is an error. Only `delays` may mention further places, and only if no
+    place in `replicas` or `clients` lacks the same entry, so that a misspelling can't go unnoticed. A client or
+    coordinator must be in a place that one of those three mentions, unless the delays are the same wherever it is. The
+    name ``"client"`` stands for a client in no particular place, and is always accepted.
+
+    Print a deployment to see what each key matched. For example, ``"*"`` means each replica if they have names such as
+    ``"a"``, but each site if they have names such as ``"lon/1"``.
 
     Parameters
     ----------
@@ -110,6 +122,9 @@ class Deployment:
         self._check_replicas()
         self._check_failure_domains()
         self._check_links()
+
+    def __repr__(self) -> str:
+        return _description.describe(self)
 
     # ---- Quorums -----------------------------------------------------------------------------------------------------
 
@@ -489,10 +504,17 @@ class Deployment:
     # ---- Checking the description ------------------------------------------------------------------------------------
 
     def _check_replicas(self) -> None:
+        for argument, example in _TABLES.items():
+            if not isinstance(value := getattr(self, argument), Mapping) and (argument, value) != (
+                "write_delays",
+                None,
+            ):
+                raise ValueError(f"`{argument}` must be a dictionary, such as {example}, but is {value!r}.")
         lists = {"replicas": self.replicas, "down": self.down, "clients": self.clients}
         for argument, value in (*lists.items(), *((f"groups[{name!r}]", each) for name, each in self.groups.items())):
-            if isinstance(value, str):
-                raise ValueError(f"`{argument}` must be a list of places, such as [{value!r}], but it is a string.")
+            if isinstance(value, str) or not isinstance(value, Collection):
+                example = repr([value] if isinstance(value, str) else ["east/1", "east/2", "west/1"])
+                raise ValueError(f"`{argument}` must be a list of places, such as {example}, but is {value!r}.")
         if not 1 <= len(self.replicas) <= _MAX_REPLICAS:
             raise ValueError(f"A deployment must have 1 to {_MAX_REPLICAS} replicas, but has {len(self.replicas)}.")
         for position, name in enumerate(self.replicas):
@@ -527,24 +549,28 @@ class Deployment:
                     )
 
     def _check_links(self) -> None:
-        declared = _places.all_domains([*self.replicas, *self.clients])
-        for argument in ("delays", "write_delays"):
-            table = getattr(self, argument) or {}
-            for key in table:
-                for place, other in (key, key[::-1]):
-                    # A place without replicas may be a client's. It is a typo if a similar place lacks this entry.
-                    for similar in () if place in declared else declared:
-                        if similar != other and _places.is_typo(place, similar):
-                            found = most_specific_pair(table, similar, other)
-                            if found is None or similar not in found:
-                                raise ValueError(
-                                    f"`{argument}` names {place!r}, which has no replica. Did you mean {similar!r}? "
-                                    f"If {place!r} is a different place, list it in `clients`."
-                                )
         known = self._known()
-        _places.require_known(self.disks, known, "disks")
-        _places.require_known(self.service_times, known, "service_times")
-        _places.require_known(_ends(self.packet_loss, "packet_loss"), known, "packet_loss")
+        for argument in ("delays", "write_delays", "packet_loss", "disks", "service_times"):
+            table = getattr(self, argument) or {}
+            places = list(table) if argument in ("disks", "service_times") else _ends(table, argument)
+            if any("*" in str(place) for place in places):
+                raise ValueError(f"`{argument}` takes no wildcard. '' matches every place, as in {_TABLES[argument]}.")
+            _places.require_known(places, known, argument)
+        self._check_further_places(self.delays, "delays")
+        self._check_further_places(self.write_delays or {}, "write_delays")
+
+    def _check_further_places(self, links: Collection[tuple[str, str]], argument: str) -> None:
+        """Refuse a link to a place without replicas or clients, unless every place that has some has that link too."""
+        declared = _places.all_domains([*self.replicas, *self.clients])
+        deepest = max(place.count("/") for place in declared)
+        for place, other in (pair for link in links for pair in (link, link[::-1])):
+            if place in declared or place == _places.ANYWHERE:
+                continue
+            peers = [peer for peer in declared if peer and peer.count("/") == min(place.count("/"), deepest)]
+            lacking = [peer for peer in peers if peer not in (most_specific_pair(links, peer, other) or ())]
+            if lacking := [peer for peer in lacking if peer != other or _places.is_typo(place, peer)]:
+                problem = _places.unknown(place, lacking, argument, "the place of a replica")
+                raise ValueError(f"{problem} If {place!r} is a different place, list it in `clients`.")
 
     def _known(self) -> list[str]:
         """Return every place that the description mentions as the location of a replica or client."""
@@ -558,8 +584,10 @@ class Deployment:
             return
         outermost = [domain for domain in _places.domains(place) if domain not in known][-1]
         parent = _places.parent(outermost)
-        links = [key for table in (self.delays, self.write_delays or {}) for key in table if all(key)]
-        is_ambiguous = any(parent in _places.domains(end)[1:] for key in links for end in key)
+        ends = {
+            end for table in (self.delays, self.write_delays or {}, self.packet_loss) for key in table for end in key
+        }
+        is_ambiguous = any(parent in _places.domains(end)[1:] for end in ends - {_places.ANYWHERE})
         if is_ambiguous or (strictly and not parent) or any(_places.is_typo(outermost, other) for other in known):
             raise _places.unknown(place, known, argument)
 
@@ -578,6 +606,6 @@ def _outside_in(paths: Sequence[str]) -> list[str]:
 def _ends(table: Collection[tuple[str, str]], argument: str) -> list[str]:
     """Return the places in the keys of a table of links."""
     for key in table:
-        if not (isinstance(key, tuple) and len(key) == 2):
+        if not (isinstance(key, tuple) and len(key) == 2 and all(isinstance(place, str) for place in key)):
             raise ValueError(f"Each key of `{argument}` must be a pair such as ('east', 'west'), but got {key!r}.")
     return [place for key in table for place in key]

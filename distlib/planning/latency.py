@@ -24,6 +24,7 @@ from typing import Any, Protocol
 
 import numpy as np
 
+from distlib.planning._units import duration
 from distlib.planning.quorums import Quorum
 
 CELLS = 8192
@@ -46,6 +47,7 @@ class Distribution(Hashable, Protocol):
 class Latency:
     """The distribution of a duration in seconds, whose quantiles are accurate to about 0.1 %.
 
+    It has the methods `cdf`, `sf`, `ppf`, `median` and `mean` of a frozen ``scipy.stats`` distribution.
     ``a + b`` is the latency of two independent steps, one after the other. An operation that never completes, for
     example because it has no quorum, has infinite quantiles.
 
@@ -70,6 +72,10 @@ class Latency:
     def __add__(self, other: Latency) -> Latency:
         return _sum(self, other)
 
+    def __repr__(self) -> str:
+        median, p99 = self.quantile([0.5, 0.99])
+        return f"median {duration(median)}, p99 {duration(p99)}" if p99 < math.inf else "may never complete"
+
     def cdf(self, seconds: Any) -> Any:
         """Return the probability that the duration is at most `seconds`, elementwise."""
         return np.interp(seconds, *self._table)
@@ -81,6 +87,18 @@ class Latency:
             raise ValueError(f"`level` must be a probability strictly between 0 and 1, such as 0.99, but is {level}.")
         times, probabilities = self._table
         return np.interp(levels, probabilities, times, right=math.inf)
+
+    def sf(self, seconds: Any) -> Any:
+        """Return the probability that the duration exceeds `seconds`, elementwise."""
+        return 1 - self.cdf(seconds)
+
+    def ppf(self, level: Any) -> Any:
+        """Return the `quantile`, under scipy's name for it."""
+        return self.quantile(level)
+
+    def median(self) -> float:
+        """Return the median duration."""
+        return float(self.quantile(0.5))
 
     def mean(self) -> float:
         """Return the mean duration, which is infinite if the operation may never complete."""

@@ -74,8 +74,10 @@ class Command:
         return json.loads(output)
 
     def refusal(self, toml: str | bytes, matrix: str | bytes = "") -> str:
-        status, output, errors = self.run(toml, matrix=matrix)
-        assert (status, output) == (2, "")
+        """Return the mistake that stops the command, or the questions that withhold some of its figures."""
+        status, output, errors = self.run(toml, "--json", matrix=matrix)
+        assert status == 2
+        assert not output or any(each["is_doubt"] for each in json.loads(output)["withheld"])
         return errors
 
 
@@ -149,7 +151,7 @@ def test_a_large_cluster_with_flexible_quorums_gets_an_upper_bound_and_is_told_s
 def test_a_leader_that_saves_first_pays_for_two_disk_writes_and_for_busy_disks(command: Command) -> None:
     toml = edited('disk = "2 ms"', 'disk = "100 ms"')
     assert command.report("leader_saves_first = false\n" + toml) == command.report(toml)
-    toml = "leader_saves_first = true\n" + toml
+    toml = edited('"raft"', '"consul"', toml)
     assert medians(command.report(toml)) == {"east": 231, "west": 290.5}
     busy = command.report(toml + '[load]\nthroughput = "400/s"\nservice_time = "0.01 ms"')
     # A leader that is always busy adds half a flush.
@@ -158,7 +160,7 @@ def test_a_leader_that_saves_first_pays_for_two_disk_writes_and_for_busy_disks(c
 
 
 @pytest.mark.parametrize(
-    ("value", "protocol", "advice"), [('"false"', "raft", "true or false"), ("true", "etcd", 'protocol = "raft"')]
+    ("value", "protocol", "advice"), [('"false"', "raft", "true or false"), ("true", "etcd", "Remove this line")]
 )
 def test_a_misused_leader_saves_first_is_refused(command: Command, value: str, protocol: str, advice: str) -> None:
     assert advice in command.refusal(f"leader_saves_first = {value}\n" + edited('"raft"', f'"{protocol}"'))

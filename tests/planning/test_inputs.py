@@ -67,10 +67,37 @@ def test_a_client_need_not_be_at_a_replica(client, seconds):
     assert latency.mean() == pytest.approx(seconds, rel=1e-3)
 
 
-@pytest.mark.parametrize(("replicas", "client"), [("us-east-1", "us-east-2"), ("zone-a", "zone-b"), ("east", "west")])
-def test_a_similar_name_is_not_always_a_typo(replicas, client):
-    system = Deployment([f"{replicas}/1"], delays={("", ""): 0.001, (client, ""): 0.01})
-    assert system.quorum_latency(client).mean() == pytest.approx(0.02, rel=1e-3)
+@pytest.mark.parametrize("link", [("lon", "fr"), ("fr", ""), ("lon", "paris"), ("lon/1", "fr/1"), ("lon", "fra/1/x")])
+def test_a_link_that_matches_nothing_is_refused_however_it_is_spelt(link):
+    delays = {("", ""): 0.001, link: 0.008}
+    with pytest.raises(ValueError, match=r"Did you mean '(fra|lon).*list it in `clients`"):
+        Deployment(["lon/1", "fra/1"], delays=delays)
+    Deployment(["lon/1", "fra/1"], delays=delays, clients=[place for place in link if place])
+
+
+def test_a_complete_table_of_delays_serves_any_of_its_places():
+    assert replace(SYSTEM, replicas=REPLICAS[:2]).quorum_latency("west").mean() == pytest.approx(0.06, rel=1e-3)
+
+
+def test_an_unknown_client_is_refused_if_some_place_has_delays_of_its_own():
+    with pytest.raises(ValueError, match="Did you mean 'fra'"):
+        Deployment(["lon/1", "fra/1"], delays={("", ""): 0.001, ("fra", ""): 0.008}).quorum_latency("fr")
+
+
+def test_a_deployment_prints_what_each_key_matched():
+    system = replace(SYSTEM, outages={"*": RARELY, "west": RARELY, "*/*": RARELY}, disks={"": 0.002, "east": 0.001})
+    assert {
+        "  outages['*'] applies to east, central",
+        "  outages['*/*'] applies to east/1, central/1, west/1",
+        "  disks[''] applies to central/1, west/1",
+        "  delays[('east', 'west')] applies to east/1 to west/1",
+    } <= set(repr(system).splitlines())
+
+
+def test_a_latency_prints_its_percentiles_and_has_scipys_methods():
+    latency = mixture([(9, Latency.of(0.002)), (1, Latency.of(0.2))])
+    assert repr(latency) == "median 2 ms, p99 200 ms"
+    assert (latency.median(), latency.sf(0.1), latency.ppf(0.95)) == pytest.approx((0.002, 0.1, 0.2), rel=1e-3)
 
 
 def test_quorums_that_do_not_intersect_are_reported_with_a_counterexample():
@@ -91,6 +118,10 @@ def test_quorums_that_do_not_intersect_are_reported_with_a_counterexample():
         (lambda: many(11, outages={"*": RARELY, "n0": Failures(9, 1)}).mean_time_to_failure_hours(), "limited to 10"),
         (lambda: Deployment([]), "1 to 128 replicas"),
         (lambda: Deployment("abc"), "must be a list of places"),
+        (lambda: Deployment(5), "must be a list of places, such as"),
+        (lambda: replace(SYSTEM, disks=0.002), "must be a dictionary, such as {'': 0.002}"),
+        (lambda: replace(SYSTEM, disks={"*": 0.002}), "'' matches every place"),
+        (lambda: replace(SYSTEM, delays={("*", "*"): 0.002}), "'' matches every place"),
         (lambda: Deployment(["a", "a"]), "lists 'a' twice"),
         (lambda: Deployment(["a/"]), "named by a path"),
         (lambda: replace(SYSTEM, write=2), "must be a rule"),

@@ -44,15 +44,15 @@ def test_a_matrix_of_zones_need_not_repeat_their_region(plan_of):
 
 
 def test_a_matrix_whose_headings_match_no_place_is_not_replaced_by_local(plan_of):
-    with pytest.raises(ValueError, match="No heading is a place in this deployment"):
-        plan_of({("az1", "az2"): 8, ("az1", "az3"): 9, ("az2", "az3"): 7}, {"local": 0.2})
+    (question,) = plan_of({("az1", "az2"): 8, ("az1", "az3"): 9, ("az2", "az3"): 7}, {"local": 0.2}).reasons("latency")
+    assert "No heading is a place in this deployment" in question
 
 
 def test_a_zone_that_may_have_another_name_in_the_matrix_needs_times_of_its_own(plan_of):
     cells = {("west/a", "west/b"): 8, ("west/a", "az3"): 9, ("west/b", "az3"): 7}
-    with pytest.raises(ValueError, match=r"lacks 'west/c', but has the heading 'az3'") as error:
-        plan_of(cells, {"local": 0.2})
-    offers = [line.removesuffix(' = "0.2 ms"') for line in str(error.value).splitlines()[2:]]
+    (question,) = plan_of(cells, {"local": 0.2}).reasons("latency")
+    assert "lacks 'west/c', but has the heading 'az3'" in question
+    offers = [line.removesuffix(' = "0.2 ms"') for line in question.splitlines()[2:]]
     used = plan_of(cells, dict.fromkeys(["local", *offers], 0.2)).round_trips
     assert used["west/a", "west/c"] == ((pytest.approx(0.0002),), "[round_trips]")
 

@@ -22,11 +22,12 @@ BY_HAND = {
     "efbe7faf": (REPLAYED, 60),
     "c733c969": (REPLAYED, 180),
 }
+IN_DOUBT = {"0ec33768"}  # Its downtime rested on the guess that a leader which saves first isn't PostgreSQL's.
 
 
 @pytest.mark.parametrize("path", sorted(DEPLOYMENTS.glob("*.toml")), ids=lambda path: path.stem)
 def test_a_deployment_file_of_each_version_gives_the_figure_calculated_by_hand(path, capsys):
-    assert plan([str(path), "--json"]) == 0
+    assert plan([str(path), "--json"]) == (2 if path.stem in IN_DOUBT else 0)
     figure, (keys, expected) = json.loads(capsys.readouterr().out), BY_HAND[path.stem]
     for key in keys.split("."):
         figure = figure[key]
