@@ -36,6 +36,14 @@ class MarkedAxes(Axes):
             raise ValueError("a mark needs `x`, `y` or both, got None for both")
         self.marks.append((line, text, drag))
 
+    def unclip_dots(self) -> None:
+        """Let a dot on the edge of the axes be seen whole. Call this once the limits are set."""
+        (left, right), (bottom, top) = sorted(self.get_xlim()), sorted(self.get_ylim())
+        for line, _, _ in self.marks:
+            (x, y), *others = np.asarray(line.get_xydata())
+            if not others and left <= x <= right and bottom <= y <= top:
+                line.set(clip_on=False, in_layout=False)
+
 
 def labels_and_handles(axes: MarkedAxes) -> list[str]:
     """Return the SVG elements that go with the marks of axes that have been laid out."""
