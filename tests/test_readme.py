@@ -28,8 +28,9 @@ def snippets(page: Path) -> list[doctest.DocTest]:
     return [test for test in tests if test.examples]
 
 
-def test_the_readme_example_gives_its_output() -> None:
-    (snippet,) = snippets(ROOT / "README.md")
+@pytest.mark.parametrize("example", ["quorum_probability", "explore"])
+def test_the_readme_example_gives_its_output(example: str) -> None:
+    (snippet,) = [each for each in snippets(ROOT / "README.md") if example in each.docstring]
     told: list[str] = []
     assert doctest.DocTestRunner(verbose=False).run(snippet, out=told.append).failed == 0, "".join(told)
 

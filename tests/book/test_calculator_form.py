@@ -9,6 +9,7 @@ import pytest
 from scipy import stats
 
 from book._ext.calculator import LEADERS, form
+from distlib import availability, commit_latency, quorum_probability
 from distlib.planning import Deployment, Failures, at_least
 from tests.repository import ROOT
 
@@ -87,6 +88,17 @@ def test_the_three_answers_are_within_one_percent_of_the_scipy_models(calculate,
     assert 1 - percent / 100 == pytest.approx(down, rel=0.01)
     assert downtime * unit == pytest.approx(60 * minutes, rel=0.01)
     assert numbers_in(shown["latency"]) == pytest.approx(1000 * latency.quantile([0.5, 0.99]), rel=0.01)
+
+
+@pytest.mark.parametrize(("leader", "protocol"), [*zip(LEADERS, ("etcd", "raft", "consul", "postgresql"), strict=True)])
+def test_the_three_functions_give_the_calculators_answers(calculate, leader, protocol):
+    typed = {"replicas": "5", "up": "98", "trips": "1 3 15 70", "trips-p99": "2 9 15 90", "disk-p99": "30"}
+    shown = calculate(typed | {"leader": leader})
+    latency = commit_latency([1, 3, 15, 70], 2, round_trips_p99_ms=[2, 9, 15, 90], save_p99_ms=30, protocol=protocol)
+    assert numbers_in(shown["latency"]) == pytest.approx(latency.ppf([0.5, 0.99]), rel=0.01)
+    assert numbers_in(shown["probability"])[0] == round(quorum_probability(5, up=0.98), 7)
+    if protocol != "postgresql":
+        assert numbers_in(shown["availability"]) == numbers_in(str(availability(5, up=0.98)))
 
 
 @pytest.mark.parametrize(
