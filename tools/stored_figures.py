@@ -18,6 +18,7 @@ from collections.abc import Callable
 from distlib.figures._portable import BEGIN, END, portable
 from distlib.figures.figure import stylesheet
 from distlib.figures.interactive import dial_stylesheet
+from distlib.figures.watch import watch_stylesheet
 
 __all__ = ["inlined", "rewritten", "stored", "unfolded"]
 
@@ -54,4 +55,5 @@ def _unpacked(html: str) -> str:
 
 def _restyled(figure: re.Match[str]) -> str:
     sheets = [stylesheet(), dial_stylesheet()] if "ds-interactive" in figure[1] else [stylesheet()]
+    sheets += [watch_stylesheet()] if "ds-watch" in figure[1] else []
     return figure[1] + "".join(f"<style>{sheet}</style>" for sheet in sheets)

@@ -266,7 +266,7 @@ class Interactive(Shown):
             }
             figure = f'document.currentScript?.closest("figure") ?? document.getElementById("{self.identifier}")'
             script += f'<script>"use strict";{{{_script("handles.js")}\nonPage({figure});}}</script>'
-        return self._figure(default, height, max(summaries, key=len), controls, _data(table) + script)
+        return self._figure(default, height, max(summaries, key=len), controls, json_script(table) + script)
 
     @DIAL_FIGURE.attach
     def _figure(self, frame: Frame, height: float, longest: str, controls: str = "", scripts: str = "") -> str:
@@ -558,7 +558,7 @@ def _align(figures: Sequence[Figure], beside: Sequence[Figure] = ()) -> None:
                 getattr(axes, f"set_{name}lim")(min(lows), max(highs), auto=None)
 
 
-def _data(table: dict[str, Any]) -> str:
+def json_script(table: dict[str, Any]) -> str:
     """Return a JSON script element, escaped so that its content can't close the element."""
     written = json.dumps(table, ensure_ascii=False, separators=(",", ":"))
     written = written.replace("</", "<\\/").replace("<!", "\\u003c!")

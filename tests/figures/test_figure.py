@@ -9,6 +9,7 @@ import pytest
 
 from distlib.figures.figure import Figure, stylesheet
 from distlib.figures.interactive import dial_stylesheet
+from distlib.figures.watch import watch_stylesheet
 from distlib.figures.svg import Drawing, circle, text
 
 DOT = Drawing(200, 100, (circle((10, 10), 5, "ds-fill"), text(1, 2, "a < b")), text_pixels=12)
@@ -123,11 +124,14 @@ def test_the_style_sheet_affects_only_figures() -> None:
 
 def test_every_css_class_in_use_has_a_style() -> None:
     """A misspelt class would get the browser's default style, which is black on black in dark mode."""
-    styled = set(re.findall(r"\.(ds-[a-z0-9-]+)", stylesheet() + dial_stylesheet()))
+    styled = set(re.findall(r"\.(ds-[a-z0-9-]+)", stylesheet() + dial_stylesheet() + watch_stylesheet()))
     sources = Path(__file__).parents[2].joinpath("distlib", "figures").glob("*.py")
     drawn = {
         found
         for source in sources
         for found in re.findall(r"(?<![\w-])ds-[a-z]+\b", source.read_text(encoding="utf-8"))
     }
-    assert drawn - styled - {"ds-frame", "ds-source", "ds-interactive", "ds-drawing", "ds-unpack", "ds-fold"} == set()
+    assert (
+        drawn - styled - {"ds-frame", "ds-scene", "ds-source", "ds-interactive", "ds-drawing", "ds-unpack", "ds-fold"}
+        == set()
+    )

@@ -1,0 +1,173 @@
+"""A figure with dials in which simulated runs fall, one dot each, into the piles that a model predicts.
+
+Every frame is the finished picture, which print shows. The runs are stored beside the frames, in the order in which
+they were simulated, and ``watch.js`` only replays them. Pictures and sentences that several runs share are stored once.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Sequence
+from functools import cache
+from typing import Any, NamedTuple
+
+import numpy as np
+from scipy import stats
+
+from distlib.figures.figure import Frame, Shown, resource, scroll_box, squeeze
+from distlib.figures.interactive import Dial, Interactive, json_script
+from distlib.figures.svg import Drawing, circle, element, escape, group, path_data, rectangle, segment, text
+
+__all__ = ["Run", "Trials", "Watch"]
+
+WIDTH, HEIGHT, TOP, FLOOR = 360, 312, 44, 202  # in pixels; the piles stand on FLOOR, and stay below TOP
+BAR_LEFT, BAR_WIDTH = 72, 156
+RARE = 2  # With fewer expected failures than this, the runs say little about their probability.
+BUTTONS = """<div class="ds-buttons"><button type="button"><span>Run the simulation</span><span>Pause</span>\
+<span>Continue</span><span>Replay</span></button><button type="button">Step</button></div>"""
+
+
+class Run(NamedTuple):
+    """A run's result, a sentence that explains it, and the SVG elements of its picture, which is 200 by 104 pixels."""
+
+    value: float
+    words: str
+    picture: Sequence[str]
+
+
+class Trials(NamedTuple):
+    """The runs for one setting of the dials, with the model's survival function `sf` and a `summary` of its answer.
+
+    `edges` divide the piles, each of which includes its upper edge. With `whole`, they are the counts 0, 1, 2 and so
+    on. A run fails if its value exceeds `limit`, which must be one of the edges.
+    """
+
+    runs: Sequence[Run]
+    sf: Callable[[float], Any]
+    edges: Sequence[float]
+    limit: float
+    summary: str
+    whole: bool = False
+
+
+class Watch(Interactive):
+    """A figure that plays the :class:`Trials` that `simulate` returns for each setting of the `dials`.
+
+    `run` says what one dot is, such as "day", and `failures` labels the runs beyond the limit.
+    """
+
+    _repr_mimebundle_ = Shown._repr_mimebundle_  # A widget can't run the script, so Jupyter gets the stored runs too.
+
+    def __init__(
+        self, simulate: Callable[..., Trials], *dials: Dial, run: str, failures: str, x_label: str, caption: str
+    ) -> None:
+        super().__init__(self._finished, dials, alt=f"Predicted and simulated: {failures}.", caption=caption)
+        self.simulate, self.run, self.failures, self.x_label = cache(simulate), run, failures, x_label
+
+    def _finished(self, **settings: Any) -> Frame:
+        """Draw the picture in which every run has landed."""
+        runs, sf, edges, limit, summary, whole = self.simulate(**settings)
+        if limit not in edges:
+            raise ValueError(f"`limit` must be one of the edges {list(edges)}, got {limit!r}")
+        counts = np.bincount(np.searchsorted(edges, [run.value for run in runs]), minlength=len(edges) + 1)
+        step, first_bad, predicted = WIDTH / len(counts), list(edges).index(limit) + 1, float(sf(limit))
+        # A pile that holds a single value is labelled in its middle.
+        ticks = [*enumerate([*edges, len(edges)] if whole else edges, start=1)][:: len(edges) // 8 + 1]
+        is_rare = predicted * len(runs) < RARE
+        drawn = (
+            group([rectangle(step * first_bad, 24, WIDTH - step * first_bad, FLOOR - 24, "ds-tint ds-dim")], "ds-bad"),
+            text(WIDTH - 6, 40, self.failures, "ds-e ds-bad"),
+            text(WIDTH - 6, 58, f"too rare to see in {len(runs)} runs", "ds-e ds-strong") if is_rare else "",
+            circle((5, 9), 3.5, "ds-fill ds-accent") + text(14, 13, f"one simulated {self.run}"),
+            segment((206, 9), (224, 9), "ds-line") + text(230, 13, "scipy's prediction"),
+            segment((0, FLOOR + 1), (WIDTH, FLOOR + 1), "ds-thin ds-soft"),
+            *(text(step * (at - (whole or tick == 0) / 2), FLOOR + 17, f"{tick:.0f}", "ds-m") for at, tick in ticks),
+            text(WIDTH / 2, FLOOR + 35, self.x_label, "ds-m ds-soft") + text(0, FLOOR + 62, self.failures, "ds-strong"),
+            *_piles(counts, -len(runs) * np.diff([1, *map(sf, edges), 0]), first_bad),
+            *_bars(predicted, int(counts[first_bad:].sum()), len(runs)),
+        )
+        return Frame(Drawing(WIDTH, HEIGHT, drawn, "Plot"), summary)
+
+    def _render(self) -> str:
+        parts: dict[str, int] = {}
+        scenes: dict[tuple[int, ...], int] = {}
+
+        def stored(run: Run, edges: Sequence[float]) -> int:
+            numbers = (parts.setdefault(part, len(parts)) for part in (run.words, *run.picture))
+            return scenes.setdefault((int(np.searchsorted(edges, run.value)), *numbers), len(scenes))
+
+        every = [self.simulate(**settings) for settings in self]
+        runs = [[stored(run, trials.edges) for run in trials.runs] for trials in every]
+        table = {"runs": runs, "scenes": [*scenes], "parts": [*parts], "verdicts": [*map(_verdict, every)]}
+        default = self.simulate(**{dial.name: dial.default for dial in self.dials})
+        html, plot = super()._render().replace("ds-interactive", "ds-interactive ds-watch", 1), '<div class="ds-scroll"'
+        html = html.replace("</style><div", f"</style><style>{watch_stylesheet()}</style><div", 1)
+        html = html.replace(plot, f'<div class="ds-stage">{self._side(default)}{plot}')
+        verdict = f'<p class="ds-verdict" aria-live="polite">{escape(_verdict(default))}</p>'
+        html = html.replace("<figcaption>", f"</div>{verdict}<figcaption>").removesuffix("</figure>")
+        script = resource("watch.js").replace("IDENTIFIER", self.identifier)
+        return f"{html}{json_script(table)}<script>{script}</script></figure>"
+
+    def _side(self, trials: Trials) -> str:
+        """Return the buttons and the picture of one run, which in print is the last that failed."""
+        has_failed, number, run = max((run.value > trials.limit, at, run) for at, run in enumerate(trials.runs, 1))
+        picture = Drawing(200, 104, (group(run.picture, "ds-scene"),))
+        return (
+            f'<div class="ds-side">{BUTTONS}<div class="ds-card{" is-failed" if has_failed else ""}">'
+            f"{scroll_box(picture, f'{self.identifier}-run', run.words)}"
+            f"<p><b>{escape(self.run.capitalize())} {number}</b><span>{escape(run.words)}</span></p></div>"
+            '<p class="ds-hint">Point at any dot to see its run.</p></div>'
+        )
+
+
+def _piles(counts: Any, expected: Any, first_bad: int) -> Iterator[str]:
+    """Draw each pile, with the largest dots that fit, and a line at its expected height."""
+    step, most, lines = WIDTH / len(counts), max(*counts, *expected), ""
+    for pitch in np.arange(9, 1, -0.2).round(1):
+        across = max(1, int(0.92 * step / pitch))
+        if np.ceil(most / across) * pitch <= FLOOR - TOP:
+            break
+    for pile, (count, height) in enumerate(zip(counts, expected / across * pitch, strict=True)):
+        left, width = round(step * (pile + 0.5) - across * pitch / 2, 1), across * pitch
+        rows = [(FLOOR - pitch * (done // across + 0.5), min(across, count - done)) for done in range(0, count, across)]
+        yield rectangle(left, FLOOR - height, width, height, "ds-tint ds-soft")
+        # A pile is one dotted line, row after row, along which the script finds the place of each dot.
+        yield (
+            f'<path class="ds-pile ds-{"bad" if pile >= first_bad else "accent"}" stroke="currentColor" '
+            f'stroke-width="{0.82 * pitch:.2f}" stroke-linecap="round" stroke-dasharray="0 {pitch}" '
+            f'stroke-dashoffset="{pitch / 2}" '
+            f'd="{"".join(path_data([(left, y), (left + dots * pitch, y)]) for y, dots in rows)}"/>'
+        )
+        lines += segment((left, FLOOR - height), (left + width, FLOOR - height), "ds-line")
+    yield group([], "ds-landed") + lines
+
+
+def _bars(predicted: float, failed: int, runs: int) -> Iterator[str]:
+    """Compare the predicted and the simulated share of failed runs."""
+    scale, y = BAR_WIDTH / min(1, max(2 * predicted, 0.02)), FLOOR + 71
+    for top, label in ((y, "predicted"), (y + 20, "simulated")):
+        yield text(0, top + 11, label) + rectangle(BAR_LEFT, top, BAR_WIDTH, 13, "ds-tint ds-soft")
+    percent = np.format_float_positional(100 * predicted, 3, fractional=False, trim="-")
+    yield rectangle(BAR_LEFT, y, scale * predicted, 13, "ds-fill ds-soft")
+    yield text(WIDTH, y + 11, f"{percent}%" if predicted > 1e-9 else "≈ 0%", "ds-e ds-strong")
+    bar = rectangle(BAR_LEFT, y + 20, min(BAR_WIDTH, scale * failed / runs), 13, "ds-fill ds-bad")
+    share = text(WIDTH, y + 31, f"{failed}/{runs} = {failed / runs:.1%}", "ds-e ds-strong")
+    yield element("g", bar + share, class_="ds-tally", data_scale=scale, data_most=BAR_WIDTH)
+    yield segment((BAR_LEFT + scale * predicted, y - 3), (BAR_LEFT + scale * predicted, y + 36), "ds-line")
+
+
+def _verdict(trials: Trials) -> str:
+    """Say whether chance explains the number of failed runs, at the level of a claim's three standard errors."""
+    failed, predicted = sum(run.value > trials.limit for run in trials.runs), float(trials.sf(trials.limit))
+    low, high = stats.binom.interval(0.997, len(trials.runs), predicted)
+    found = f"{failed} of {len(trials.runs)} runs failed, and chance allows {low:.0f} to {high:.0f}."
+    if not low <= failed <= high:
+        return f"✗ Simulation and model disagree: {found}"
+    if predicted * len(trials.runs) < RARE:
+        return f"Failures are too rare for {len(trials.runs)} runs to measure. Only the model can tell how rare."
+    return f"✓ Simulation and model agree: {found}"
+
+
+@cache
+def watch_stylesheet() -> str:
+    """Return a minified copy of ``watch.css``."""
+    return squeeze(resource("watch.css"))
