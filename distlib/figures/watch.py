@@ -8,10 +8,10 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
 from functools import cache
+from importlib import import_module
 from typing import Any, NamedTuple
 
 import numpy as np
-from scipy import stats
 
 from distlib.figures.figure import Frame, Shown, resource, scroll_box, squeeze
 from distlib.figures.interactive import Dial, Interactive, json_script
@@ -158,6 +158,7 @@ def _bars(predicted: float, failed: int, runs: int) -> Iterator[str]:
 def _verdict(trials: Trials) -> str:
     """Say whether chance explains the number of failed runs, at the level of a claim's three standard errors."""
     failed, predicted = sum(run.value > trials.limit for run in trials.runs), float(trials.sf(trials.limit))
+    stats: Any = import_module("scipy.stats")  # It is slow to import, and tools need only our style sheet.
     low, high = stats.binom.interval(0.997, len(trials.runs), predicted)
     found = f"{failed} of {len(trials.runs)} runs failed, and chance allows {low:.0f} to {high:.0f}."
     if not low <= failed <= high:

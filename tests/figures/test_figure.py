@@ -9,8 +9,8 @@ import pytest
 
 from distlib.figures.figure import Figure, stylesheet
 from distlib.figures.interactive import dial_stylesheet
-from distlib.figures.watch import watch_stylesheet
 from distlib.figures.svg import Drawing, circle, text
+from distlib.figures.watch import watch_stylesheet
 
 DOT = Drawing(200, 100, (circle((10, 10), 5, "ds-fill"), text(1, 2, "a < b")), text_pixels=12)
 
