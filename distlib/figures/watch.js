@@ -4,7 +4,7 @@
   if (!figure || figure.dataset.state) return;
   const one = (selector) => figure.querySelector(selector), all = (selector) => [...figure.querySelectorAll(selector)];
   const table = JSON.parse(all("script[type='application/json']").at(-1).textContent);
-  const [play, step] = all(".ds-buttons > button"), [card, title, words] = all(".ds-card, .ds-card p > *");
+  const [play, addOne] = all(".ds-buttons > button"), [card, title, words] = all(".ds-card, .ds-card p > *");
   const plot = one(".ds-stage > .ds-scroll"), still = matchMedia("print, (prefers-reduced-motion: reduce)");
   const SLOW_MS = 1300, FALL_MS = 500, PICTURE_MS = 400;
   const FASTEST_MS = 4000 / table.runs[0].length;
@@ -88,7 +88,7 @@
     enter("playing");
     run(SLOW_MS * 0.86 ** landed);
   };
-  step.onclick = () => {
+  addOne.onclick = () => {
     if (landed === dots.length) reset();
     enter("paused");
     drop(true);
@@ -112,7 +112,7 @@
     if (by && landed) show((shown + by + landed) % landed);
   };
   // Otherwise JupyterLab takes these keys for its own commands.
-  for (const control of [play, step, plot]) control.dataset.lmSuppressShortcuts = "true";
+  for (const control of [play, addOne, plot]) control.dataset.lmSuppressShortcuts = "true";
   still.addEventListener("change", () => still.matches && finish());
   addEventListener("beforeprint", finish);
   reset();

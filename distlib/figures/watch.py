@@ -23,7 +23,7 @@ WIDTH, HEIGHT, TOP, FLOOR = 360, 312, 44, 202  # in pixels; the piles stand on F
 BAR_LEFT, BAR_WIDTH = 72, 156
 RARE = 2  # With fewer expected failures than this, the runs say little about their probability.
 BUTTONS = """<div class="ds-buttons"><button type="button"><span>Run the simulation</span><span>Pause</span>\
-<span>Continue</span><span>Replay</span></button><button type="button">Step</button></div>"""
+<span>Continue</span><span>Replay</span></button><button type="button">Add one</button></div>"""
 
 
 class Run(NamedTuple):

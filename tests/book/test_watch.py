@@ -23,7 +23,7 @@ def state(page):
 def test_the_keyboard_steps_through_the_runs_and_plays_them_to_the_verdict(page):
     assert state(page) == (0, "?")
     for _ in range(3):
-        page.get_by_role("button", name="Step").press("Enter")
+        page.get_by_role("button", name="Add one").press("Enter")
     assert state(page) == (3, "1/3 = 33.3%")
     assert page.locator(".is-failed p > *").all_inner_texts() == ["Day 3", "2 <down>"]
     page.locator(".ds-stage > .ds-scroll").press("ArrowLeft")
@@ -36,7 +36,7 @@ def test_the_keyboard_steps_through_the_runs_and_plays_them_to_the_verdict(page)
 
 
 def test_a_slider_starts_the_runs_again_and_printing_finishes_them(page):
-    page.get_by_role("button", name="Step").click()
+    page.get_by_role("button", name="Add one").click()
     page.get_by_role("slider").press("ArrowLeft")
     assert page.get_by_role("button", name="Pause").is_visible()
     page.emulate_media(media="print")
