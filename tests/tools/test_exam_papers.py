@@ -2,6 +2,7 @@
 
 import os
 import re
+from pathlib import Path
 from zipfile import ZipFile
 
 import pytest
@@ -11,16 +12,15 @@ from tests.repository import ROOT
 from tools import teach
 from tools._teach.exams import exams
 from tools._teach.folder import update
-from tools._teach.printing import print_pages, write_page
+from tools._teach.printing import as_page, print_pages
 from tools._teach.questions import questions
 
 GUIDE = (ROOT / "book/teaching.md").read_text("utf-8")
 MIDTERM, FINAL = exams(7, 12)
 
 
-def page_of(markdown, folder):
-    write_page(folder / "page.html", markdown)
-    return BeautifulSoup((folder / "page.html").read_bytes(), "html.parser")
+def page_of(markdown):
+    return BeautifulSoup(as_page(markdown), "html.parser")
 
 
 def numbers(element):
@@ -28,8 +28,8 @@ def numbers(element):
 
 
 @pytest.mark.parametrize("exam", [MIDTERM, FINAL, exams(7, 10)[1]], ids=["midterm", "final", "ten weeks"])
-def test_a_papers_marks_and_minutes_add_up_and_match_its_key(exam, tmp_path):
-    paper, key = page_of(exam.paper(), tmp_path), page_of(exam.key(), tmp_path)
+def test_a_papers_marks_and_minutes_add_up_and_match_its_key(exam):
+    paper, key = page_of(exam.paper()), page_of(exam.key())
     assert paper.select("h2") == key.select("h2")
     assert paper.p == key.p  # the paper's code
     order, marks, minutes = zip(*map(numbers, paper.select("h2")), strict=True)
@@ -51,6 +51,11 @@ def test_an_exam_asks_about_the_homework_of_every_week_as_the_guide_says(exam, w
     assert re.search(rf"(?m)^\| {exam.name} exam .*{totals}", GUIDE)
 
 
+def test_every_homework_sheet_of_the_course_is_examined():
+    sheets = re.findall(r"`([\w/]+)`", "".join(re.findall(r"(?m)^\| \d+ \|.*\.ipynb.*\|(.*)\|$", GUIDE)))
+    assert {*sheets} == {topic.chapter for topic in (*MIDTERM.topics, *FINAL.topics)}
+
+
 def test_the_seed_fixes_the_papers():
     assert exams(7, 12) == [MIDTERM, FINAL]
     assert exams(8, 12)[1].paper() != FINAL.paper()
@@ -67,24 +72,24 @@ def test_no_question_repeats_the_homework_or_the_other_exam():
         assert not {*asked} & {(chapter, one.text) for chapter in dict(asked) for one in questions(chapter, seed)}
 
 
-def test_a_line_cannot_break_inside_a_vector_or_before_a_unit(tmp_path):
-    page = page_of("# Exam\n\nD is (0, 1, 2) after 1 ms, and after 2, 3 or 4 messages.", tmp_path)
+def test_a_line_cannot_break_inside_a_vector_or_before_a_unit():
+    page = page_of("# Exam\n\nD is (0, 1, 2) after 1 ms, and after 2, 3 or 4 messages.")
     assert page.p.text.replace("\xa0", "~") == "D is (0,~1,~2) after 1~ms, and after 2, 3 or 4 messages."
 
 
-def test_a_minus_sign_is_not_printed_as_a_hyphen(tmp_path):
-    page = page_of("# Exam\n\nA round-trip on a 6-bit ring takes t - 3 = **-4**, or -5.", tmp_path)
+def test_a_minus_sign_is_not_printed_as_a_hyphen():
+    page = page_of("# Exam\n\nA round-trip on a 6-bit ring takes t - 3 = **-4**, or -5.")
     assert page.p.text.replace("\N{MINUS SIGN}", "_") == "A round-trip on a 6-bit ring takes t _ 3 = _4, or _5."
 
 
-def test_a_part_of_several_lines_has_its_letter_once(tmp_path):
-    page = page_of("# Key\n\n- (a) x\n- (a) y\n- (b) z\n\n## Next\n\n- (b) w", tmp_path)
+def test_a_part_of_several_lines_has_its_letter_once():
+    page = page_of("# Key\n\n- (a) x\n- (a) y\n- (b) z\n\n## Next\n\n- (b) w")
     assert [item.text.strip() for item in page.select("li")] == ["(a) x", "y", "(b) z", "(b) w"]
 
 
 @pytest.mark.browser
 def test_a_page_is_printed_to_a_pdf(tmp_path):
-    write_page(tmp_path / "final.html", FINAL.paper())
+    (tmp_path / "final.html").write_text(as_page(FINAL.paper()), "utf-8")
     assert print_pages(tmp_path)
     assert len(re.findall(rb"/Type /Page\b", (tmp_path / "final.pdf").read_bytes())) in range(4, 9)
 
@@ -127,6 +132,54 @@ def test_another_seed_does_not_replace_a_folders_keys(run, tmp_path, capsys):
     assert run(tmp_path) == key
 
 
+def exam_files(folder):
+    return {path.name: path.read_bytes() for path in (folder / "exams").iterdir()}
+
+
+@pytest.mark.parametrize("seed", [None, "1"], ids=["moved", "edited"])
+def test_a_folder_whose_seed_is_gone_keeps_its_keys(run, tmp_path, capsys, seed):
+    key = run(tmp_path, "--seed", "0")
+    (tmp_path / "seed.txt").unlink()
+    if seed:
+        (tmp_path / "seed.txt").write_text(seed, "utf-8")
+    with pytest.raises(SystemExit, match="2"):
+        run(tmp_path)
+    assert "Restore it" in capsys.readouterr().err
+    assert (tmp_path / "answers/background.md").read_text("utf-8") == key
+
+
+def test_a_rerun_restores_the_key_of_a_ten_week_final_and_never_lengthens_it(run, tmp_path, capsys):
+    run(tmp_path, "--weeks", "10")
+    before = exam_files(tmp_path)
+    (tmp_path / "exams/final_key.html").unlink()
+    run(tmp_path)
+    assert exam_files(tmp_path) == before
+    run(tmp_path, "--weeks", "12")
+    assert exam_files(tmp_path) == before
+    assert "For a new final, choose another --folder" in capsys.readouterr().out
+
+
+def test_the_exams_of_an_earlier_release_stay_as_they_are(run, tmp_path, monkeypatch):
+    with monkeypatch.context() as earlier:
+        earlier.setattr("tools._teach.exams.FINAL", [topic for topic in FINAL.topics if topic.title != "Failover"])
+        earlier.setattr(teach, "print_pages", lambda folder: (folder / "final.pdf").write_bytes(b"%PDF"))
+        run(tmp_path)
+    before = exam_files(tmp_path)
+    run(tmp_path)
+    assert exam_files(tmp_path) == before
+
+
+@pytest.mark.skipif(os.name == "nt", reason="needs Unix permissions")
+def test_the_seed_and_the_keys_are_private_in_a_folder_that_is_not(run, tmp_path):
+    secrets = [tmp_path / name for name in ("seed.txt", ".written_by_teach.json", "answers", "questions", "exams")]
+    tmp_path.chmod(0o755)
+    for _ in range(2):
+        run(tmp_path)
+        assert [path.name for path in secrets if path.stat().st_mode & 0o077] == []
+        for path in secrets:  # as after copying the folder from another machine
+            path.chmod(0o755)
+
+
 def test_the_teachers_own_file_stays_beside_an_autograder_but_out_of_its_archive(tmp_path, monkeypatch):
     (tmp_path / "job_1").mkdir()
     (tmp_path / "job_1/grades.csv").write_text("ann,75", "utf-8")
@@ -160,6 +213,28 @@ def test_an_update_replaces_or_deletes_only_its_own_unchanged_files(tmp_path):
     write(folder, edited="mine", retired_but_edited="mine", own="mine")
     update(folder, write(tmp_path / "second", plain="2", edited="1"))
     assert read(folder) == {"plain": "2", "edited": "mine", "retired_but_edited": "mine", "own": "mine"}
+
+
+@pytest.mark.parametrize("is_first_run", [True, False])
+@pytest.mark.parametrize("renames", range(3))
+def test_an_interrupted_update_is_finished_by_the_next(tmp_path, monkeypatch, is_first_run, renames):
+    def draft(text):  # Like a PDF, these files differ in every run.
+        write(tmp_path / "draft", a=text, b=text).joinpath("seed.txt").write_text("7\n", "utf-8")
+        return tmp_path / "draft"
+
+    def interrupt(*_):
+        raise KeyboardInterrupt
+
+    folder, steps = tmp_path / "course", iter([Path.replace] * renames + [interrupt])
+    if not is_first_run:
+        update(folder, draft("1"))
+    with monkeypatch.context() as patch:
+        patch.setattr(Path, "replace", lambda *paths: next(steps)(*paths))
+        with pytest.raises(KeyboardInterrupt):
+            update(folder, draft("2"))
+    assert (folder / "seed.txt").exists() or not [*folder.iterdir()]
+    update(folder, draft("3"))
+    assert read(folder) == {"a": "3", "b": "3"}
 
 
 def test_an_update_that_would_replace_the_teachers_work_names_it_all_and_changes_nothing(tmp_path):

@@ -46,6 +46,7 @@ FINAL = (
     Topic(7, "Paxos", "consistency/paxos", SITUATIONS),
     Topic(8, "Synchronous consensus", "consistency/limits_of_consensus", TRACES),
     Topic(8, "Global snapshots", "fault_tolerance/checkpointing", TRACES),
+    Topic(9, "Failover", "fault_tolerance/failover", None),
     Topic(9, "Sharding", "file_systems/sharding", None),
     Topic(10, "Two-phase commit", "transactions/two_phase_commit", None),
     Topic(10, "Serializability", "transactions/isolation", REASONING),

@@ -21,12 +21,12 @@ PAGE = """\
 {body}"""
 
 
-def write_page(path: Path, markdown: str) -> None:
-    """Write a self-contained HTML page, in which each question is a section that stays on one sheet."""
+def as_page(markdown: str) -> str:
+    """Return a self-contained HTML page, in which each question is a section that stays on one sheet."""
     html = _typeset_numbers(MarkdownIt().enable("table").render(markdown))
     body = "".join(f"<section>\n{_label_parts(part)}</section>\n" for part in re.split("(?=<h2>)", html))
     title, style = markdown.splitlines()[0].removeprefix("# "), Path(__file__).with_name("exam.css").read_text("utf-8")
-    path.write_text(PAGE.format(title=title, style=style, body=body), encoding="utf-8")
+    return PAGE.format(title=title, style=style, body=body)
 
 
 def _typeset_numbers(html: str) -> str:
