@@ -16,10 +16,10 @@ from tempfile import TemporaryDirectory
 
 import pytest
 from jupyter_client.provisioning import local_provisioner
-from nbval.plugin import IPyNbCell
+from nbval.plugin import IPyNbCell, find_comment_markers
 
 from distlib import _routine
-from tools.outputs import Outputs, difference, without_pixels
+from tools.outputs import Outputs, difference, without_kinds
 
 pytest_plugins = ["tests.chapters"]
 
@@ -37,15 +37,26 @@ class NotebookCell(IPyNbCell):
     def like(cls, item: IPyNbCell) -> NotebookCell:
         """Return a replacement for a cell that nbval has collected."""
         # Stock nbval can't compare a row of folded ticks, and their tags tell it so. `tools.outputs` can.
-        is_compared = _routine.TAG in item.cell.metadata.get("tags", ()) and not item.config.option.nbval_lax
-        options = item.options | {"check": True} if is_compared else item.options
+        options = item.options
+        if _routine.TAG in item.cell.metadata.get("tags", ()) and not item.config.option.nbval_lax:
+            options = options | {"check": True} | dict(find_comment_markers(item.cell.source))
         return cls.from_parent(item.parent, name=item.name, cell_num=item.cell_num, cell=item.cell, options=options)
+
+    def setup(self) -> None:
+        """After a timeout, excuse a cell that fails. nbval's own marker would be strict, and fail one that passes."""
+        if self.parent.timed_out:
+            self.add_marker(pytest.mark.xfail(reason="an earlier cell timed out", strict=False))
 
     def compare_outputs(self, new: Outputs, old: Outputs) -> bool:
         """Return whether the outputs match. If they don't, nbval shows `comparison_traceback` in its report."""
-        first_difference = difference(*map(without_pixels, (old, new)))
+        first_difference = difference(self._compared_part(old), self._compared_part(new))
         self.comparison_traceback = [first_difference]
         return not first_difference
+
+    def _compared_part(self, outputs: Outputs) -> Outputs:
+        """Return the outputs without the kinds in nbval's `skip_compare`, and with `--nbval-sanitize-with` applied."""
+        kept = without_kinds(outputs, self.parent.skip_compare)
+        return self.sanitize_outputs(kept, skip_sanitize=("output_type", "name"))
 
 
 @pytest.hookimpl(wrapper=True)
@@ -58,6 +69,9 @@ def pytest_cmdline_main(config: pytest.Config) -> Generator[None, int, int]:
 
 def pytest_configure(config: pytest.Config) -> None:
     """Run the startup file here and in every kernel, and keep each process to one core."""
+    # A notebook's metadata names the kernel `python3`, which may belong to another environment.
+    if not (config.option.nbval_kernel_name or config.option.current_env):
+        config.option.nbval_current_env = True
     # The workers already fill the cores, so OpenBLAS's extra threads would only spin while they wait for each other.
     os.environ.setdefault("OPENBLAS_NUM_THREADS", "1")
     # A shell's background job ignores Ctrl-C, and would pass that on to the servers that tests stop with it.
@@ -93,8 +107,8 @@ def pytest_runtest_setup(item: pytest.Item) -> Generator[None, None, None]:
     with pytest.MonkeyPatch.context() as patch:
         if isinstance(item, IPyNbCell):
             patch.setenv("TQDM_DISABLE", "1")
-            # The labs, which use `--nbval-lax`, start their kernels in the usual way.
-            if FORK_SERVER and not item.config.option.nbval_lax:
+            # A named kernel starts in the usual way, and so do those of the labs, which use `--nbval-lax`.
+            if FORK_SERVER and item.config.option.nbval_current_env and not item.config.option.nbval_lax:
                 FORK_SERVER.start()
                 patch.setattr(local_provisioner, "launch_kernel", FORK_SERVER.launch_kernel)
         return (yield)

@@ -1,5 +1,6 @@
 """`pytest --nbval` gives each notebook one fresh kernel, even in parallel, and leaves the user's profile alone."""
 
+import json
 import os
 import subprocess
 import sys
@@ -33,11 +34,11 @@ def test_two_workers_run_a_notebook_in_one_kernel_without_the_users_profile(tmp_
 
 @pytest.mark.slow
 def test_a_notebook_inherits_nothing_from_one_that_changed_a_library_and_then_hung(tmp_path):
-    write_notebook(tmp_path / "a.ipynb", "import distlib, math, time; math.pi = 3", "time.sleep(1000)")
+    write_notebook(tmp_path / "a.ipynb", "import distlib, math, time; math.pi = 3", "time.sleep(1000)", "pass")
     checks = ["assert math.pi > 3", "assert 'distlib' not in sys.modules", "assert os.path.exists('b.ipynb')"]
     write_notebook(tmp_path / "b.ipynb", "import math, os, sys, tqdm; assert tqdm.tqdm().disable", *checks)
     printed = check_notebooks(tmp_path, "--nbval-cell-timeout", "10")
-    assert "1 failed, 5 passed" in printed
+    assert "1 failed, 5 passed, 1 xpassed" in printed
     assert "Timeout of 10 seconds" in printed
 
 
@@ -48,6 +49,40 @@ def test_a_cell_that_failed_is_run_again_with_the_cells_above_it(tmp_path):
     assert "1 failed, 3 passed" in check_notebooks(tmp_path)
     (tmp_path / "repaired").touch()
     assert "= 3 passed" in check_notebooks(tmp_path, "--lf")
+
+
+@pytest.mark.slow
+def test_nbvals_options_and_markers_work_as_they_do_in_stock_nbval(tmp_path):
+    def cell(source, stored, tags=()):
+        output = nbformat.v4.new_output("stream", text=stored)
+        return nbformat.v4.new_code_cell(source, execution_count=1, outputs=[output], metadata={"tags": [*tags]})
+
+    ignored = "# NBVAL_IGNORE_OUTPUT\nprint(1)"
+    cells = [
+        cell("print('took 7 ms')", "took 31 ms\n"),
+        cell("import sys; print(1); print(2, file=sys.stderr)", "1\n"),
+        cell(ignored, "2\n", ["routine", "nbval-ignore-output"]),
+        cell("print('took 7 s')", "took 31 s\n"),
+    ]
+    nbformat.write(nbformat.v4.new_notebook(cells=cells), tmp_path / "mine.ipynb")
+    (tmp_path / "rules.cfg").write_text("[time]\nregex: \\d+ ms\nreplace: a while\n", "utf-8")
+    (tmp_path / "quiet.py").write_text(
+        "def pytest_collectstart(collector):\n"
+        "    collector.skip_compare = (*getattr(collector, 'skip_compare', ()), 'stderr')\n",
+        "utf-8",
+    )
+    printed = check_notebooks(tmp_path, "-p", "quiet", "--sanitize-with", "rules.cfg", path="mine.ipynb")
+    assert "mine.ipynb ...F" in printed
+
+
+@pytest.mark.slow
+def test_a_named_kernel_runs_the_notebook(tmp_path, monkeypatch):
+    kernel = {"argv": [sys.executable, "-m", "ipykernel", "-f", "{connection_file}"], "env": {"KERNEL": "other"}}
+    (tmp_path / "kernels/other").mkdir(parents=True)
+    (tmp_path / "kernels/other/kernel.json").write_text(json.dumps(kernel), "utf-8")
+    monkeypatch.setenv("JUPYTER_PATH", str(tmp_path))
+    write_notebook(tmp_path / "mine.ipynb", "import os; assert os.environ['KERNEL'] == 'other'")
+    assert "1 passed" in check_notebooks(tmp_path, "--nbval-kernel-name", "other")
 
 
 def test_a_lab_is_collected_only_by_name_even_in_a_folder_with_brackets(tmp_path):

@@ -20,7 +20,7 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from decimal import Decimal
 from functools import cache
 from html import unescape
@@ -32,7 +32,7 @@ from typing import Any
 from distlib.figures._folding import SHOW, can_fold, folded
 from tools.stored_figures import FOLD, inlined, unfolded
 
-__all__ = ["EVIDENCE", "UNCOMPARED", "WIDGET_VIEW", "difference", "is_folded", "without_pixels"]
+__all__ = ["EVIDENCE", "UNCOMPARED", "WIDGET_VIEW", "difference", "is_folded", "without_kinds"]
 
 NUMBER = re.compile(r"(-?(?:\d+(?:,\d{3})*(?:\.\d+)?|\.\d+)(?:e[-+]?\d+)?)")
 LARGEST_SHARE = Decimal("0.01")  # the largest relative difference that counts as rounding
@@ -65,11 +65,15 @@ def is_folded(outputs: Outputs) -> bool:
     return any(FOLD.match(_contents(output).get("text/html", "")) for output in outputs)
 
 
-def without_pixels(outputs: Outputs) -> Iterator[Mapping[str, Any]]:
-    """Yield the outputs with their bitmaps emptied. nbval ignores those, because fonts vary between machines."""
+def without_kinds(outputs: Outputs, kinds: Collection[str]) -> Iterator[Mapping[str, Any]]:
+    """Yield the outputs without some streams and MIME types. A bitmap is only emptied, so its absence counts."""
     for output in outputs:
-        bitmaps = {kind: "" for kind in output.get("data", ()) if kind in ("image/png", "image/jpeg")}
-        yield {**output, "data": {**output["data"], **bitmaps}} if bitmaps else output
+        if "data" in output:
+            data = {kind: content for kind, content in output["data"].items() if kind not in kinds}
+            bitmaps = {kind: "" for kind in output["data"] if kind in ("image/png", "image/jpeg")}
+            yield {**output, "data": bitmaps | data}
+        elif output.get("name") not in kinds:
+            yield output
 
 
 def _foldable_parts(outputs: Outputs) -> Iterator[Mapping[str, Any]]:
