@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 
+import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
@@ -11,6 +12,12 @@ settings.register_profile("book", derandomize=True, deadline=None, database=None
 settings.load_profile("book")
 
 os.environ["PYTHONIOENCODING"] = "utf-8"
+
+
+@pytest.fixture(scope="session", autouse=True)
+def without_the_users_options() -> None:
+    """Keep `PYTEST_ADDOPTS` from the tests that run pytest themselves and read what it prints."""
+    os.environ.pop("PYTEST_ADDOPTS", None)
 
 
 def pytest_collection_modifyitems() -> None:

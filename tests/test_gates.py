@@ -83,6 +83,11 @@ def test_a_push_tests_the_oldest_and_the_newest_python_and_a_release_tests_them_
         assert job["steps"][-1]["run"] == "python make.py test"
 
 
+def test_the_weekly_release_test_has_the_history_from_which_it_reads_the_last_release():
+    checkout, *_ = jobs_of("release.yml")["release-test"]["steps"]
+    assert checkout["with"]["fetch-depth"] == 0
+
+
 def test_the_labs_job_brings_its_own_conda_client():
     assert any("setup-micromamba" in step.get("uses", "") for step in jobs_of("release.yml")["labs"]["steps"])
 

@@ -30,6 +30,8 @@ jobs:
     timeout-minutes: 180
     steps:
       - uses: actions/checkout@v7
+        with:
+          fetch-depth: 0 # Some tests read the last release from the history, and are skipped without it.
       - uses: actions/setup-python@v7
         with:
           # The last version is the default. The other is Pyodide's, with which one test runs the chapters.
