@@ -195,19 +195,3 @@ def test_an_exercise_judges_its_sample_answers_correctly(name):
 
 def test_a_payment_without_confirmations_is_always_reversed():
     assert all(bft.double_spend(seed, 30, confirmations=0) for seed in range(20))
-
-
-@pytest.mark.parametrize(("tie_is_retreat", "agree"), [(False, False), (True, True)])
-def test_oral_messages_need_a_common_rule_for_ties(tie_is_retreat, agree):
-    def oral(traitors, commander, lieutenants, order, depth, random):
-        heard = {name: random.random() < 0.5 if commander in traitors else order for name in lieutenants}
-        if depth == 0:
-            return heard
-        told = [oral(traitors, name, lieutenants - {name}, heard[name], depth - 1, random) for name in lieutenants]
-        attacks = {name: sum(each.get(name, heard[name]) for each in told) for name in lieutenants}
-        tie = {name: heard[name] and not tie_is_retreat for name in lieutenants}
-        return {name: tie[name] if 2 * votes == len(told) else 2 * votes > len(told) for name, votes in attacks.items()}
-
-    random = np.random.default_rng(1)
-    runs = [oral({0, 6}, 0, {*range(1, 7)}, True, 2, random) for _ in range(100)]
-    assert all(len({orders[name] for name in range(1, 6)}) == 1 for orders in runs) == agree

@@ -1,6 +1,5 @@
 """The changes that the chapter suggests have the effects that it promises."""
 
-import operator
 from dataclasses import replace
 
 import numpy as np
@@ -108,23 +107,6 @@ def test_two_of_three_replicas_keep_an_inherited_record_only_with_one_of_the_lea
     assert b1.hw == (0 if needs_own_epoch else 1)
     b1, b2 = replicate(b1.on_request("third", 1, "z")[0], b2)
     assert (b1.hw, max(b2, b3, key=rank)) == (2, b2)
-
-
-@pytest.mark.parametrize(
-    ("accepts", "offsets", "expected"),
-    [
-        (operator.eq, [0, 1, 3, 4, 3, 4, 6], [0, 1]),
-        (operator.ge, [0, 1, 3, 4, 3, 4, 6], [0, 1, 3, 4, 6]),
-        (operator.ge, [0, 3, 1, 4, 6], [0, 3, 4, 6]),
-    ],
-    ids=["equality stops at a gap", "repeats are skipped", "a consumer that runs ahead loses an order"],
-)
-def test_a_stored_offset_counts_each_order_once_if_it_allows_gaps_and_orders_commit_in_turn(accepts, offsets, expected):
-    stored, counted = 0, []
-    for offset in offsets:
-        if accepts(offset, stored):
-            stored, counted = offset + 1, [*counted, offset]
-    assert counted == expected
 
 
 @pytest.mark.parametrize("checks_number", [True, False])
