@@ -8,6 +8,7 @@ from __future__ import annotations
 import argparse
 import gzip
 import os
+import signal
 import socket
 import sys
 import webbrowser
@@ -107,12 +108,10 @@ def serve_without_kernel(folder: Path, port: int) -> None:
     print("This Python has no Jupyter, so the experiments can't be run. Use `make read` to run them.")
     with make_server(folder, port) as server:
         address = f"http://127.0.0.1:{port}/"
-        try:
-            announce(address)
-            webbrowser.open(address)
-            server.serve_forever()
-        except KeyboardInterrupt:
-            print()
+        signal.signal(signal.SIGINT, lambda *_: os._exit(0))  # A second Ctrl-C would interrupt any tidying up.
+        announce(address)
+        webbrowser.open(address)
+        server.serve_forever()
 
 
 def main() -> None:

@@ -79,6 +79,11 @@ class BookServer(ServerApp):
     def load_config_file(self, *arguments: Any, **options: Any) -> None:
         """Ignore this machine's Jupyter settings, which may turn off the token or open the server to the network."""
 
+    def stop(self, from_signal: bool = False) -> None:
+        """Stop only once, although a request may arrive both from the shell and from `make`."""
+        if not self._stopping:
+            super().stop(from_signal)
+
     def init_signal(self) -> None:
         """End the kernels and stop on Ctrl-C, without asking, and also when the terminal is closed."""
         loop: Any = self.io_loop

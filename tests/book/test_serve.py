@@ -4,11 +4,13 @@ from __future__ import annotations
 
 import gzip
 import os
+import signal
 import socket
 import struct
 import subprocess
 import sys
 import threading
+import time
 from contextlib import contextmanager
 from pathlib import Path
 from urllib.error import HTTPError
@@ -82,6 +84,21 @@ def test_a_python_without_jupyter_still_serves_the_pages(tmp_path):
     with Server(tmp_path, options=["-S"]) as server, urlopen(server.address) as page:
         assert page.read().decode() == PAGE
     assert "no Jupyter" in server.printed
+
+
+@pytest.mark.slow
+@pytest.mark.skipif(os.name == "nt", reason="needs Unix signals")
+@pytest.mark.parametrize("options", [[], ["-S"]], ids=["with a kernel", "without Jupyter"])
+def test_the_server_stops_quietly_however_often_it_is_asked(tmp_path, capfd, options):
+    (tmp_path / "index.html").touch()
+    with Server(tmp_path, options=options) as server:
+        if server.token:
+            urlopen(Request(f"{server.origin}/api/kernels", b"{}", {"Authorization": f"token {server.token}"})).close()
+        while server.process.poll() is None:
+            server.process.send_signal(signal.SIGINT)
+            time.sleep(0.002)
+        server.process.communicate()
+    assert "Traceback" not in capfd.readouterr().err
 
 
 @pytest.mark.slow
