@@ -182,6 +182,11 @@ const moveSolutionsToTheEnd = () => {
 };
 window.addEventListener("beforeprint", moveSolutionsToTheEnd);
 
+/* The theme's link to a page's source would show a notebook's JSON in a new tab. */
+window.addEventListener("DOMContentLoaded", () => {
+  for (const link of document.querySelectorAll("a.btn-download-source-button")) link.download = "";
+});
+
 /* On a phone, the table of contents is a drawer, which would stay open over the section that the reader has chosen. */
 document.addEventListener("click", ({ target }) => target.closest("dialog a[href^='#']")?.closest("dialog").close());
 

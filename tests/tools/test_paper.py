@@ -49,6 +49,13 @@ def test_a_shared_fold_is_opened_and_a_caption_is_printed_once(tmp_path):
     assert printed(tmp_path, {"a": row + code}).article.get_text(" ").endswith('a listing draw("…")')
 
 
+def test_a_chapters_imports_are_left_out_whether_or_not_they_are_folded(tmp_path):
+    cell = '<div class="cell"><div class="cell_input"><pre>import os\nfrom a import b\n\n{}</pre></div></div>'
+    folded = f'<details class="bet-setup"><summary>Show the imports</summary>{cell.format("my_bet = 1")}</details>'
+    whole = printed(tmp_path, {"chapter": folded, "lab": cell.format("start()")})
+    assert [article.get_text(" ") for article in whole("article")] == ["1 chapter", "2 lab start()"]
+
+
 def test_the_index_points_to_a_definition_and_not_to_the_first_mention(tmp_path):
     glossary = '<dl class="glossary"><dt>lease</dt><dt>租约</dt><dd><a href="../a.html">A</a></dd></dl>'
     chapter = "<p>We <em>release</em> a lease.</p><p><em>Leases</em> expire.</p>"

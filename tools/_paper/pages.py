@@ -10,7 +10,8 @@ from bs4.element import NavigableString, Tag
 
 from tools.site._built_pages import parse, remove_sample_bets
 
-ONLY_ON_SCREEN = "a.headerlink, a.has-moved, .replay, .d-print-none, figure script, .cell:has(.begun)"
+ONLY_ON_SCREEN = "a.headerlink, a.has-moved, .replay, .d-print-none, figure script, .cell:has(.begun), .bet-setup"
+LEADING_IMPORTS = re.compile(r"\A(?:(?:from \S+ )?import [^(\n]*\n+)+")
 OPENING_PUNCTUATION = ("（", "“")
 CLOSING_PUNCTUATION = re.compile("[，。、；：？！）”]+")
 
@@ -32,6 +33,8 @@ def rework(article: Tag, words: Mapping[str, str]) -> None:
     for cell in article.select(".tag_live"):
         if cell.pre and cell.pre.get_text().strip().endswith(".check(...)"):  # a box to type an answer into
             cell.extract()
+    for code in article.select(".cell:not(.tag_live) .cell_input pre", limit=1):  # A lab's imports aren't folded.
+        code.string = LEADING_IMPORTS.sub("", code.get_text())
     for result in article.select(".bet-result"):
         result.unwrap()
     for bet in article.select("form.bet"):
