@@ -13,7 +13,7 @@ from pygments.lexers import PythonLexer
 
 from book.translation import in_lines
 from tests.repository import ROOT
-from tools.translate import text_of
+from tools.translate import pieces_of, text_of
 from tools.translation.segments import Finder, hints, in_code, in_markdown, in_notebook, in_output, in_script, prints
 
 WITH_ALL = ["book/index.md", "book/your_own.md", "book/puzzles.md", "chapters/transactions/two_phase_commit.ipynb"]
@@ -37,6 +37,11 @@ def test_the_identity_translation_changes_nothing(name: str) -> None:
     in_notebook(notebook, same, same, same)
     for old, new in zip(json.loads(text_of(name))["cells"], notebook["cells"], strict=True):
         assert words("".join(new["source"])) == words("".join(old["source"]))
+
+
+def test_a_possessive_between_names_is_offered_for_translation_but_a_unit_is_not(monkeypatch):
+    monkeypatch.setattr("tools.translate.text_of", lambda name: "| `b1`'s `hw` | `hw` | 3 s |")
+    assert [*pieces_of("book/example.md")] == ["`b1`'s `hw`"]
 
 
 def test_a_translation_cannot_change_what_code_does() -> None:

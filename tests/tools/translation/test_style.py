@@ -1,5 +1,8 @@
 """The Chinese edition keeps to the style that its guide and its table of terms prescribe."""
 
+import re
+from collections import defaultdict
+
 import pytest
 
 from tools.translate import CATALOGUES, other_terms
@@ -11,6 +14,15 @@ def test_every_reason_for_a_rule_is_in_brackets():
     assert len(rules) > 100
     others = [rule for rule in rules if rule.translation.count("（否则") != rule.text.count(" *Otherwise")]
     assert [rule.translation for rule in others if not rule.was] == []
+
+
+def test_the_glossary_never_gives_two_chapters_the_same_name():
+    chapters = defaultdict(set)
+    for entry in read(CATALOGUES / "book/glossary.po"):
+        for label, chapter in re.findall(r"\{chapter\}`([^`]+?) ?<(.+?)>`", entry.translation):
+            chapters[label].add(chapter)
+    assert len(chapters) > 20
+    assert {label: each for label, each in chapters.items() if len(each) > 1} == {}
 
 
 @pytest.mark.parametrize(
