@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from itertools import pairwise, product
 from typing import Any
 
 import numpy as np
 from matplotlib.axes import Axes
+from matplotlib.colors import same_color
 from matplotlib.lines import Line2D
 
 from distlib.figures import svg
@@ -21,7 +23,7 @@ class MarkedAxes(Axes):
 
     def __init__(self, *arguments: Any, **options: Any) -> None:
         super().__init__(*arguments, **options)
-        self.marks: list[tuple[Line2D, str, str]] = []
+        self.marks: list[tuple[Line2D, Label, str]] = []
 
     def mark(self, x: float | None, y: float | None, text: str = "", *, drag: str = "", color: str = "black") -> None:
         """Draw a labelled dot, or a dotted line if `x` or `y` is None. Dragging it sets the dial named by `drag`."""
@@ -34,7 +36,8 @@ class MarkedAxes(Axes):
             line = self.axhline(y, **style)
         else:
             raise ValueError("a mark needs `x`, `y` or both, got None for both")
-        self.marks.append((line, text, drag))
+        tone = next((f" ds-{number + 1}" for number in range(6) if same_color(color, f"C{number}")), "")
+        self.marks.append((line, Label(text, (), f"ds-halo{tone}"), drag))
 
     def unclip_dots(self) -> None:
         """Let a dot on the edge of the axes be seen whole. Call this once the limits are set."""
@@ -61,21 +64,20 @@ def labels_and_handles(axes: MarkedAxes) -> list[str]:
     room = box_of(axes)
     taken = [box_of(artist) for artist in (axes.get_legend(), *axes.texts) if artist]
     labels, elements = [], []
-    for line, text, dial in axes.marks:
+    for line, label, dial in axes.marks:
         ends = np.clip(points_of(line), room[:2], room[2:])  # A mark beyond the limits is labelled at the edge.
         (x, y), radius = ends.mean(axis=0), 11 if dial else 4
+        x = min(x, axes.figure.bbox.width - radius - 1)
         taken.append(Box(x - radius, y - radius, x + radius, y + radius))
         elements += [handle(dial, taken[-1])] if dial else []
         spots = np.linspace(ends[-1], ends[0], 7 if len(ends) > 1 else 1)
-        labels.append(Label(text, _places(text, spots, radius if len(ends) == 1 else 2, room)))
+        labels.append(replace(label, places=_places(label.content, spots, radius if len(ends) == 1 else 2, room)))
     lines = [piece for line in axes.lines for piece in pairwise(points_of(line))]
     for label, at in place([label for label in labels if label.content], marks=taken, lines=lines):
         if isinstance(at, _Beside):
-            x = at.x - at.side * svg.text_width(label.content) / 2
-            style = f"text-anchor: {ANCHORS[at.side]}"
-            elements.append(
-                svg.element("text", svg.escape(label.content), x=x, y=at.y + 4.5, class_="ds-halo", style=style)
-            )
+            x, style = at.x - at.side * svg.text_width(label.content) / 2, f"text-anchor: {ANCHORS[at.side]}"
+            words = svg.escape(label.content)
+            elements.append(svg.element("text", words, x=x, y=at.y + 4.5, class_=label.css, style=style))
     return elements
 
 
@@ -92,6 +94,6 @@ def _places(text: str, spots: Any, radius: float, room: Box) -> list[Place]:
     for (rank, (x, y)), side, rise in product(enumerate(spots), ANCHORS, (1, -1, 0, 2, -2, 3, -3)):
         at = _Beside(x + side * (half + radius + 3), y - rise * (radius + 9), rank + 5 * max(0, abs(rise) - 1))
         at.side = side
-        if (side or rise) and room.left + half < at.x < room.right - half and room.top < at.y < room.bottom - 8:
+        if (side or rise) and room.left + half < at.x < room.right - half and room.top + 4 < at.y < room.bottom - 8:
             places.append(at)
     return places

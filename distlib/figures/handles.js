@@ -53,18 +53,38 @@ function onPage(figure) {
   const { handles } = JSON.parse(figure.querySelector("script[type='application/json']").textContent);
   const sliders = [...figure.querySelectorAll("input[type='range']")];
   const tell = (slider, kind) => slider.dispatchEvent(new Event(kind, { bubbles: true }));
+  // Return where a handle would be at each position of its slider, while the other sliders stay where they are.
+  function placesOf(dial) {
+    const slider = sliders[handles[dial].slider];
+    return Array.from({ length: Number(slider.max) + 1 }, (_, position) => {
+      const frame = sliders.reduce((index, each) => index * (Number(each.max) + 1) + (each === slider ? position : Number(each.value)), 0);
+      return handles[dial].places[frame];
+    });
+  }
+  // Two arrowheads on a handle show which way it moves.
+  function addArrows() {
+    for (const handle of figure.querySelectorAll(".ds-handle:not(:has(path))")) {
+      const position = Number(sliders[handles[handle.dataset.dial].slider].value);
+      const near = placesOf(handle.dataset.dial).slice(Math.max(0, position - 1), position + 2).filter(Boolean);
+      const [across, down] = [0, 1].map((axis) => Math.abs(near.at(-1)[axis] - near[0][axis]));
+      const [x, y, width, height] = ["x", "y", "width", "height"].map((name) => Number(handle.lastChild.getAttribute(name)));
+      // They fit inside the halo of a dot, but stand outside that of a box.
+      const half = (down > across ? height : width) / 2, [base, size] = half > 11.5 ? [half - 2, 7] : [5.5, 4];
+      const points = (way) => [[base, -size], [base + 1.2 * size, 0], [base, size]].map(([along, aside]) =>
+        down > across ? [x + width / 2 + aside, y + height / 2 + way * along] : [x + width / 2 + way * along, y + height / 2 + aside]);
+      handle.insertAdjacentHTML("beforeend", `<path d="M${points(-1)}zM${points(1)}z"/>`);
+    }
+  }
   function move(dial, x, y) {
     const slider = sliders[handles[dial].slider];
-    const distances = Array.from({ length: Number(slider.max) + 1 }, (_, position) => {
-      const frame = sliders.reduce((index, each) => index * (Number(each.max) + 1) + (each === slider ? position : Number(each.value)), 0);
-      const place = handles[dial].places[frame];
-      return place ? Math.hypot(place[0] - x, place[1] - y) : Infinity;
-    });
+    const distances = placesOf(dial).map((place) => (place ? Math.hypot(place[0] - x, place[1] - y) : Infinity));
     const least = Math.min(...distances);
     if (distances[slider.value] === least) return;
     slider.value = distances.indexOf(least);
     tell(slider, "input");
   }
+  sliders.forEach((slider) => slider.addEventListener("input", addArrows));
+  addArrows();
   followPointer(figure, move, (dial) => tell(sliders[handles[dial].slider], "change"));
 }
 

@@ -298,7 +298,7 @@ class _Canvas:
 
     def handle(self, dial: str, box: Box) -> None:
         """Put a dial's handle around a box."""
-        self.front.append(handle(dial, Box(box.left - 4, box.top - 4, box.right + 4, box.bottom + 4)))
+        self.front.append(handle(dial, Box(box.left - 3, box.top - 3, box.right + 3, box.bottom + 3)))
 
     def line(self, points: Sequence[Point], label: Any = "", *, has_head: bool = False) -> None:
         """Draw a line through some points. Its label interrupts it, or else stands beside it."""

@@ -139,13 +139,13 @@ def test_the_slider_of_a_tall_diagram_stays_within_reach_at_the_diagrams_end(rea
 def test_dragging_a_mark_in_a_stretched_plot_moves_its_slider(browser, tmp_path):
     page = visit(browser, cut_off().save(tmp_path / "plot.html").as_uri()).page
     page.locator(".ds-choices").get_by_text("2").click()
-    slider, halo = page.get_by_role("slider", name="cut"), page.locator(".ds-handle > :last-child")
+    slider, halo = page.get_by_role("slider", name="cut"), page.locator(".ds-handle")
     slider.fill("2")
     target = halo.bounding_box()
     slider.fill("0")
     halo.hover()
     page.mouse.down()
-    page.mouse.move(target["x"] + 40, target["y"] + 30, steps=5)
+    page.mouse.move(target["x"] + 70, target["y"] + 30, steps=5)
     page.mouse.up()
     page.mouse.move(0, target["y"])
     assert page.locator("output").inner_text() == "Slope 2, cut at 5."
