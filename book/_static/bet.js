@@ -103,7 +103,13 @@ book.bets = (() => {
     return drawn;
   };
 
-  /* Return a function that shows a bet in the code and its output, or the book's sample bet if it is given none. */
+  const ASSIGNMENT = /^(my_bet = (?:\w+ = )*)([\d_.]+(?:e[-+]?\d+)?)/m;
+  const literals = new Map(); // the number that stands for the reader's bet, by the cell that assigns it
+  /* Return some code of a cell with the reader's bet in it, if the cell has a bet and they have placed it. */
+  const writeInto = (code, cell) => code.replace(ASSIGNMENT, (_, names, written) => names + (literals.get(cell) ?? written));
+
+  /* Return a function that shows a bet in the code and its output, or the book's sample bet if it is given none. The cell
+   * then dispatches "bet", whose detail says whether the bet `isNew`. */
   const listings = (section, { sample }) => {
     /* The element is looked up each time, because splitting a listing into lines replaces its elements. */
     const assigned = (token) => (token?.nextElementSibling?.textContent === "=" ? assigned(token.nextElementSibling.nextElementSibling) : token);
@@ -112,8 +118,13 @@ book.bets = (() => {
     /* The code may hold 0.99 and print 99%. */
     const scale = Number(written) / sample || 1;
     const PRINTED = /(your bet: )[\d,]*\.?\d+/;
-    return (bet) => {
-      if (written) literal().textContent = bet === undefined ? written : Number((bet * scale).toPrecision(12));
+    return (bet, isNew) => {
+      if (written) {
+        const cell = literal().closest(".cell");
+        literals.set(cell, bet === undefined ? undefined : Number((bet * scale).toPrecision(12)));
+        literal().textContent = literals.get(cell) ?? written;
+        cell.dispatchEvent(new CustomEvent("bet", { detail: { isNew } }));
+      }
       const line = [...section.querySelectorAll(".cell_output pre")].find((output) => PRINTED.test(output.textContent));
       for (const text of line?.querySelectorAll(".line") ?? []) {
         text.textContent = text.textContent.replace(PRINTED, (_, words) => words + round(bet ?? sample));
@@ -145,8 +156,9 @@ book.bets = (() => {
       if (!field.value) say("");
       document.dispatchEvent(new Event("opened"));
     };
+    const stored = () => [book.store.get(KEPT + name)?.bet].find(Number.isFinite);
+    /* The stored bet stands until there is a new one. */
     const again = () => {
-      book.store.set(KEPT + name);
       book.store.set(SKIPPED + name);
       told.replaceChildren();
       form.hidden = false;
@@ -154,10 +166,10 @@ book.bets = (() => {
       field.focus();
     };
     /* Reveal the result, and compare it with the bet unless that was skipped. */
-    const show = (bet) => {
+    const show = (bet = stored(), isNew = false) => {
       open(parts);
       form.hidden = true;
-      showInListings(bet);
+      showInListings(bet, isNew);
       let words = "The result is below.";
       if (bet === undefined) words = about.sample === null ? words : `The code below uses a sample bet of ${round(about.sample)}.`;
       else if (about.result !== null) words = verdict({ ...about, bet });
@@ -176,7 +188,7 @@ book.bets = (() => {
         return;
       }
       book.store.set(KEPT + name, { ...about, bet, title: book.title() });
-      show(bet);
+      show(bet, true);
       told.focus();
     };
     field.oninput = () => {
@@ -202,11 +214,13 @@ book.bets = (() => {
     addEventListener("DOMContentLoaded", reveal);
     addEventListener("hashchange", reveal);
 
-    const kept = book.store.get(KEPT + name);
-    if (Number.isFinite(kept?.bet)) show(kept.bet);
-    else if (book.store.get(SKIPPED + name)) show();
+    if (stored() !== undefined || book.store.get(SKIPPED + name)) show();
+    /* The reader may bet in another tab, or on a later visit before they go back to this one. */
+    const catchUp = () => stored() !== undefined && show();
+    addEventListener("storage", ({ key }) => key === book.store.fullName(KEPT + name) && catchUp());
+    addEventListener("pageshow", ({ persisted }) => persisted && catchUp());
   };
   document.querySelectorAll("form.bet").forEach(place);
-  return { IS_RIGHT, KEPT, counted, distance, picture, read };
+  return { ASSIGNMENT, IS_RIGHT, KEPT, counted, distance, picture, read, writeInto };
 })();
 book.pressedEarly?.click();

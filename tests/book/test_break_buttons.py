@@ -101,6 +101,14 @@ def test_the_button_keeps_the_readers_own_edit_and_works_from_the_keyboard(page,
         expect(field).to_have_value(own)
         expect(button).to_be_focused()
 
+    write(listing, original)
+    button.press("Enter")
+    above = original.partition(OWN_TERM)[0].splitlines()[-2]
+    write(listing, without_line.replace(above, f"{above}  # mine"))
+    undo.press("Enter")
+    expect(field).to_have_value(original.replace(above, f"{above}  # mine"))
+
+    write(listing, own)
     button.press("Enter")
     page.reload()
     undo.click()

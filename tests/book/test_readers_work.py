@@ -36,22 +36,6 @@ def text_of(cells):
     return "\n".join(cell["source"] for cell in cells)
 
 
-def test_a_saved_notebook_has_the_edits_of_both_tabs_and_names_a_conflict(visitor):
-    reader = visitor()
-    here, there = read(reader), reader.open(CHAPTER)
-    add(here.part(*MY_BANK), "# tab A")
-    there.part(*MY_BANK).shows("in another tab")
-    cell = there.part(*SENDS_FIRST)
-    add(cell, "# tab B")
-    assert {"# tab A", "# tab B"} <= {*text_of(cell.notebook()).splitlines()}
-    assert "leaves out" not in cell.shows("It includes edits that you made in another tab.")
-
-    add(there.part(*MY_BANK), "# a rival")
-    saved = text_of(cell.notebook())
-    assert ("# a rival" in saved, "# tab A" in saved) == (True, False)
-    cell.shows("it has this tab's version and leaves out the other")
-
-
 def test_the_download_link_has_an_edit_from_another_tab(visitor):
     reader = visitor()
     here, there = read(reader), reader.open(CHAPTER)
@@ -60,7 +44,6 @@ def test_the_download_link_has_an_edit_from_another_tab(visitor):
     event = "new MouseEvent('click', { bubbles: true, cancelable: true })"
     click = f"place.querySelector('a[href*=_sources]').dispatchEvent({event})"
     assert "# tab A" in there.part("body").do(f"{click}; return until(() => window.saved)")
-    there.part(".page-notice").shows("another tab")
 
 
 def test_each_link_keeps_its_own_edits(visitor):
@@ -122,6 +105,7 @@ def test_undo_restores_the_readers_version_of_the_broken_line_after_a_reload(vis
     edited = next(place for place, cell in enumerate(cells) if "class Coordinator" in cell["source"])
     assert tolerant[edited:] == [False] + [True] * (len(cells) - edited - 1)
     assert "Copy link" not in listing.shows("A link can't carry this cell")
+    listing.shows("leaves out your own version of the listing")
 
     button.press("Undo the edit")
     button.shows("Your own version is restored.")

@@ -6,14 +6,22 @@
   const REPLACED = "replaced "; // a storage key, followed by the page and the button's anchor
   const RESTING_MILLISECONDS = 150;
   const places = [...document.querySelectorAll(".break-it")];
+  const setAsides = []; // for each button, a function that says whether it is holding back the reader's version
   const make = (tag, className, textContent) => Object.assign(document.createElement(tag), { className, textContent });
 
-  /* Return the lines that an edit removes and those that it adds, without the lines that the texts share at either end. */
+  /* Return the lines that an edit removes and those that it adds, and the unchanged lines `above` and `below` them. */
   const difference = (original, edited) => {
     const [removed, added] = [original.split("\n"), edited.split("\n")];
-    while (removed.length && removed[0] === added[0]) [removed, added].forEach((lines) => lines.shift());
-    while (removed.length && removed.at(-1) === added.at(-1)) [removed, added].forEach((lines) => lines.pop());
-    return { removed, added };
+    const [above, below] = [[], []];
+    while (removed.length && removed[0] === added[0]) {
+      above.push(removed.shift());
+      added.shift();
+    }
+    while (removed.length && removed.at(-1) === added.at(-1)) {
+      below.unshift(removed.pop());
+      added.pop();
+    }
+    return { removed, added, above, below };
   };
   const describe = ({ removed, added }) => {
     const indent = Math.min(...[...removed, ...added].filter((line) => line.trim()).map((line) => line.search(/\S/)));
@@ -26,6 +34,30 @@
     const [old, replacement] = [removed, added].map((lines) => ["", ...lines, ""].join("\n"));
     const parts = `\n${code}\n`.split(old);
     return removed.length && parts.length === 2 ? parts.join(replacement).slice(1, -1) : undefined;
+  };
+
+  /* Return the lines that have code, each as its `text` without any comment, and its `place` among all the lines. */
+  const statementsIn = (lines) => lines.map((line, place) => ({ text: line.replace(/#.*/, "").trimEnd(), place })).filter(({ text }) => text);
+  /* Return a reader's version of a cell with the change taken back, or undefined unless it has the change exactly once. The
+   * change is recognized by the code on either side of it, because a deletion leaves nothing else to look for. */
+  const reverted = (code, change) => {
+    const lines = code.split("\n");
+    const own = statementsIn(lines);
+    const [above, added, below] = [change.above, change.added, change.below].map(statementsIn);
+    const startsIn = (statements, pattern) =>
+      [...statements.keys()].filter((start) => pattern.every(({ text }, offset) => statements[start + offset]?.text === text));
+    let reach = 1;
+    const pattern = () => [...above.slice(-reach), ...added, ...below.slice(0, reach)];
+    while (startsIn([...above, ...added, ...below], pattern()).length > 1) reach++;
+    const starts = startsIn(own, pattern());
+    if (starts.length !== 1) return undefined;
+    const first = starts[0] + above.slice(-reach).length;
+    /* Comments and blank lines that the book has above the change stay above it. */
+    const gap = change.above.length - (above.at(-1)?.place ?? -1) - 1;
+    const earliest = (own[first - 1]?.place ?? -1) + 1;
+    const from = added.length ? own[first].place : Math.min(earliest + gap, own[first]?.place ?? lines.length);
+    const count = added.length ? own[first + added.length - 1].place + 1 - from : 0;
+    return lines.toSpliced(from, count, ...change.removed).join("\n");
   };
 
   /* Call `warmUp` once the reader seems about to press a button: a link has led to it, or the pointer or the focus rests on
@@ -61,22 +93,26 @@
     Object.assign(link, { href: `#${cell.id}`, onclick: () => book.cells.reveal(cell) });
 
     const name = `${REPLACED}${book.page} ${place.id}`;
-    let replaced = book.store.get(name); // the code that the button last replaced
+    let unstored; // the code that the button last replaced, if the storage has refused it
     let isRunning = false;
     let answered; // the code of every cell when the checks last ran
     const state = () => JSON.stringify(book.cells.versions.map(({ code }) => code));
     const broken = (code) => (code === versions.original ? edited : applied(code, change));
-    /* Return the code to go back to, if the cell is as the button left it. That may have been on an earlier visit. */
+    /* Return the reader's version that the button has replaced whole, because it lacked the lines to change. */
+    const replacedWhole = () => versions.earlier.find((code) => code === (unstored ?? book.store.get(name)) && broken(code) === undefined);
+    /* Return the code to go back to, if the cell has the edit. It may have been made in another tab, or on an earlier visit. */
     const before = () => {
-      if (typeof replaced === "string" && (broken(replaced) ?? edited) === versions.code) return replaced;
-      return [versions.original, ...versions.earlier].find((code) => broken(code) === versions.code);
+      const repaired = [versions.original, ...versions.earlier].find((code) => broken(code) === versions.code) ?? reverted(versions.code, change);
+      return repaired === undefined ? undefined : (replacedWhole() ?? repaired);
     };
+    const isSetAside = () => before() !== undefined && replacedWhole() !== undefined;
+    setAsides.push(isSetAside);
     const follow = () => {
       const isMade = before() !== undefined;
       button.textContent = isMade ? "Run the check" : firstWords;
       shown.hidden = !isMade;
       undo.hidden = !isMade || isRunning;
-      setAside.hidden = !isMade || broken(before()) !== undefined;
+      setAside.hidden = !isSetAside();
       if (answer.hasChildNodes() && answered !== state()) book.cells.markOutOfDate(place);
       else book.cells.label(place);
     };
@@ -91,9 +127,10 @@
     button.onclick = async () => {
       if (isRunning) return;
       if (book.cells.isBusy()) return view.say(book.cells.BUSY);
+      versions.catchUp();
       if (before() === undefined) {
-        replaced = versions.code;
-        book.store.set(name, replaced);
+        const replaced = versions.code;
+        unstored = book.store.set(name, replaced) ? undefined : replaced;
         write(broken(replaced) ?? edited, { keepsCurrent: true });
       }
       answer.replaceChildren();
@@ -111,17 +148,22 @@
       button.focus();
     };
     undo.onclick = () => {
-      write(before());
+      versions.catchUp();
+      /* Taking the edit back would lose what the reader has written since, unless the lines are simply put back. */
+      const keepsCurrent = broken(before() ?? versions.code) !== versions.code && versions.code !== edited;
+      write(before() ?? versions.code, { keepsCurrent });
       answer.replaceChildren();
-      if (versions.code !== versions.original) view.say("Your own version is restored.");
+      if (keepsCurrent) view.say("Your own version is restored. To see what you wrote after the edit, press “Earlier version” below the listing.");
+      else if (versions.code !== versions.original) view.say("Your own version is restored.");
       else if (versions.earlier.length) view.say("The book's code is restored. To see your own edits, press “Earlier version” below the listing.");
       else view.say("The book's code is restored.");
-      replaced = undefined;
+      unstored = undefined;
       book.store.set(name);
       follow();
       button.focus();
     };
     document.addEventListener("input", () => setTimeout(follow), { capture: true }); // once the editor has stored its code
+    versions.addEventListener("change", follow);
     if (checkAhead) anticipate(place, button, () => checkAhead(cell, edited));
     follow();
   };
@@ -129,6 +171,9 @@
   /* Show the page's buttons. `open` gives a cell an editor, `check` runs the checks for a cell and answers in a view, and
    * `checkAhead`, which is optional, prepares the answer for a cell's edit. */
   book.offerBreaks = (runner) => places.forEach((place) => offer(place, runner));
+
+  /* Return whether a button has set aside the reader's own version of a listing. */
+  book.hasSetAside = () => setAsides.some((isSetAside) => isSetAside());
 
   if (location.protocol === "file:") {
     for (const place of places) place.innerHTML = book.fileNotice();
