@@ -72,7 +72,7 @@ function onPage(figure) {
       const half = (down > across ? height : width) / 2, [base, size] = half > 11.5 ? [half - 2, 7] : [5.5, 4];
       const points = (way) => [[base, -size], [base + 1.2 * size, 0], [base, size]].map(([along, aside]) =>
         down > across ? [x + width / 2 + aside, y + height / 2 + way * along] : [x + width / 2 + way * along, y + height / 2 + aside]);
-      handle.insertAdjacentHTML("beforeend", `<path d="M${points(-1)}zM${points(1)}z"/>`);
+      handle.appendChild(document.createElementNS(handle.namespaceURI, "path")).setAttribute("d", `M${points(-1)}zM${points(1)}z`);
     }
   }
   function move(dial, x, y) {
