@@ -344,8 +344,8 @@ class Server(Node):
         return node, (*map(node.replicate, self.peers), *effects)
 
     def replicate(self, peer):
-        """Send a follower what it lacks, or probe with the last entry if that is unknown."""
-        index = self.match.get(peer, self.last - 1)
+        """Send a follower what it hasn't acknowledged or, until it has replied, what isn't committed."""
+        index = self.match.get(peer, self.commit)
         if index < self.snapshot.index:
             return Send(peer, InstallSnapshot(self.term, self.snapshot))
         return Send(peer, AppendEntries(self.term, index, self.term_at(index), self.after(index), self.commit))
@@ -371,13 +371,10 @@ class Server(Node):
         return node, (self.wait(), Send(leader, Appended(term, node.commit)))
 
     def on_appended(self, follower, term, index):
-        """Record a follower's progress, and send it whatever it still lacks."""
+        """Record a follower's progress, and commit what a majority has saved."""
         if self.role != "leader" or index <= self.match.get(follower, -1):
             return self, ()
-        node, effects = replace(self, match=self.match | {follower: index}).advance()
-        if index < node.last:
-            effects += (node.replicate(follower),)
-        return node, effects
+        return replace(self, match=self.match | {follower: index}).advance()
 
     def advance(self):
         """Commit up to the last entry of this term that a majority has saved."""
