@@ -1,12 +1,13 @@
 """Grade a submission on a course platform: ``python grade.py store FOLDER results.json``.
 
-The submitted file must be named after the project, as in `my_store.py`. An output file named `result.json` is written
-in Classroom 50's format, and any other in Gradescope's. The script needs a copy of `distlib` in the same directory,
-and a submission may need the packages in the autograder's `requirements.txt`. If `rsvg-convert` is installed, the
-Gradescope report also includes a diagram of each counterexample.
+The submitted file must be named after the project, as in `my_store.py`, and may be inside a folder. An output file
+named `result.json` is written in Classroom 50's format, and any other in Gradescope's. The script needs a copy of
+`distlib` in the same directory, and a submission may need the packages in the autograder's `requirements.txt`. If
+`rsvg-convert` is installed, the Gradescope report also includes a diagram of each counterexample.
 
 All checks share one time budget, and the output file is replaced after each check. With `--user NAME`, a grader that
-runs as root runs the student's code as that user. With `--steps 1 2`, only those steps are graded.
+runs as root runs the student's code as that user. With `--steps 1 2`, only those steps are graded. With
+`--limit-messages`, a message storm costs points instead of only being reported.
 """
 
 from __future__ import annotations
@@ -30,7 +31,7 @@ from typing import Any, TypeAlias
 
 from distlib.project.grader._limits import USER_VARIABLE
 from distlib.project.grader._results_file import BUDGET_SECONDS, write_results
-from distlib.project.grader.scoring import Check, Project, Result, first_failed
+from distlib.project.grader.scoring import Check, Project, Result, first_failed, first_to_explain
 from distlib.project.grader.student_process import NOT_JUDGED
 
 Results: TypeAlias = list[tuple[int, Result]]
@@ -45,6 +46,8 @@ SAID_BY_CLASSROOM = {
 """The fields that Classroom 50 expects in a result, and the environment variable that supplies each one."""
 DRAWING_SECONDS = 30.0
 """The time for all diagrams together, which are drawn after the last check."""
+MOST_FILES_LISTED = 10
+"""How many files a report names if the required one is missing. A submission may include a virtual environment."""
 SAME_USER = "Note: the student's code runs as the same user as the grader, so it could tamper with the results."
 TRIAL = """\
 import os, sys
@@ -71,9 +74,11 @@ class _PartialProject(Project):
         return f"{points} of {most} points. Only this assignment's steps were checked."
 
 
-def load_project(name: str, steps: Sequence[int] = ()) -> Project:
+def load_project(name: str, steps: Sequence[int] = (), limit_messages: bool = False) -> Project:
     """Return a project with the checks of the given steps, or by default with all of its checks."""
     project: Project = import_module(f"distlib.project.{name}").PROJECT
+    if limit_messages:
+        project = project.limiting_messages()
     if not steps:
         return project
     if not all(1 <= step <= len(project.steps) for step in steps):
@@ -90,16 +95,33 @@ def judge(
     seconds: float = math.inf,
     report: Callable[[Results], None] = lambda results: None,
     steps: Sequence[int] = (),
+    limit_messages: bool = False,
 ) -> Results:
     """Run the checks of the project `name` on the file `my_<name>.py` in `folder`, and return the results."""
-    project = load_project(name, steps)
-    path = folder / f"my_{name}.py"
+    project = load_project(name, steps, limit_messages)
+    path = find_submission(name, folder)
     if path.exists():
         results: Results = project.judge(path, to_the_end=True, seconds=seconds, report=report)
         return results
-    there = ", ".join(sorted(each.name for each in folder.glob("*.py"))) or "none"
-    missing = f"Your submission must contain a file named {path.name}. Python files found: {there}."
+    files = sorted(_python_files(folder), key=lambda file: (file.name != path.name, file))
+    there = ", ".join(file.relative_to(folder).as_posix() for file in files[:MOST_FILES_LISTED]) or "none"
+    more = f", and {len(files) - MOST_FILES_LISTED} more" if len(files) > MOST_FILES_LISTED else ""
+    missing = f"Your submission must contain exactly one file named {path.name}. Python files found: {there}{more}."
     return no_points(name, "the submission contains the required file", missing, steps)
+
+
+def find_submission(name: str, folder: Path) -> Path:
+    """Return the path of `my_<name>.py`: directly in `folder`, unless it is only in one of the subfolders."""
+    expected = folder / f"my_{name}.py"
+    if expected.exists():
+        return expected
+    found = [file for file in _python_files(folder) if file.name == expected.name]
+    return found[0] if len(found) == 1 else expected
+
+
+def _python_files(folder: Path) -> list[Path]:
+    """Return the Python files of a submission, including those in its subfolders."""
+    return [file for file in folder.rglob("*.py") if file.is_file()]
 
 
 def no_points(name: str, title: str, reason: str, steps: Sequence[int] = ()) -> Results:
@@ -116,6 +138,7 @@ def judge_as(
     seconds: float,
     report: Callable[[Results], None],
     steps: Sequence[int] = (),
+    limit_messages: bool = False,
 ) -> Results:
     """Grade a readable copy of the submission as `user`. If that user is unsuitable, run none of the student's code."""
     os.environ[USER_VARIABLE] = user
@@ -128,7 +151,7 @@ def judge_as(
             command = [sys.executable, "-c", TRIAL, str(copy), str(target.resolve())]
             trial = subprocess.run(command, capture_output=True, encoding="utf-8", errors="replace", check=False)
             if not trial.returncode:
-                return judge(name, copy.parent, seconds, report, steps)
+                return judge(name, copy.parent, seconds, report, steps, limit_messages)
     finally:
         del os.environ[USER_VARIABLE]
     cause = trial.stderr.strip().rpartition("\n")[2]
@@ -145,7 +168,7 @@ def for_gradescope(results: Results, drawing_seconds: float = DRAWING_SECONDS) -
     tests, end = [], time.monotonic() + drawing_seconds
     for step, result in results:
         test = result.for_gradescope(step)
-        if not result.points and time.monotonic() < end and (image := as_image(result)):
+        if result.trace and time.monotonic() < end and (image := as_image(result)):
             test |= {"output_format": "html", "output": f"<pre>{escape(test['output'])}</pre>{image}"}
         tests.append(test)
     return {"tests": tests}
@@ -204,9 +227,10 @@ def main(
     seconds: float = BUDGET_SECONDS,
     user: str | None = None,
     steps: Sequence[int] = (),
+    limit_messages: bool = False,
 ) -> None:
     """Grade a submission and write the results to `target`, whose file name selects the format."""
-    output, submission = Path(target), Path(folder, f"my_{name}.py")
+    output, submission = Path(target), find_submission(name, Path(folder))
     is_classroom = output.name == "result.json"
     is_root = sys.platform != "win32" and os.geteuid() == 0
 
@@ -215,18 +239,18 @@ def main(
         write_results(output, record, is_final=False)
 
     if user and is_root and submission.is_file():
-        results = judge_as(user, name, submission.parent, output, seconds, report, steps)
+        results = judge_as(user, name, submission.parent, output, seconds, report, steps, limit_messages)
     else:
         if submission.exists():
             print(SAME_USER, end="\n\n")
-        results = judge(name, submission.parent, seconds, report, steps)
+        results = judge(name, submission.parent, seconds, report, steps, limit_messages)
     record = for_classroom_50(results) if is_classroom else for_gradescope(results)
-    failed = first_failed(results)
-    if not (failed or is_classroom):  # Gradescope hides the grader's standard output from students
+    if not (first_failed(results) or is_classroom):  # Gradescope hides the grader's standard output from students
         record["output"] = load_project(name, steps)._summary(results, only=None)
     write_results(output, record)
-    if picture := is_classroom and failed and failed.picture():
-        picture.save(submission.with_suffix(".html"))
+    shown = first_to_explain(results)
+    if picture := is_classroom and shown and shown.picture():
+        picture.save(Path(folder, f"my_{name}.html"))
 
 
 if __name__ == "__main__":
@@ -237,4 +261,5 @@ if __name__ == "__main__":
     parser.add_argument("--seconds", type=float, default=BUDGET_SECONDS, help="the time for all checks together")
     parser.add_argument("--user", help="the unprivileged user who runs the student's code, if the grader is root")
     parser.add_argument("--steps", type=int, nargs="+", default=(), help="the steps to grade, by default all")
+    parser.add_argument("--limit-messages", action="store_true", help="let a message storm fail a check of step 4")
     main(**vars(parser.parse_args()))

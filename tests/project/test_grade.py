@@ -15,6 +15,7 @@ import make
 from distlib.project.grader._isolation import IMPORTABLE
 from distlib.project.grader.scoring import Result, first_failed
 from distlib.project.store import PROJECT
+from tests.project.grading import STORES
 from tests.project.mistakes import GenerousServer
 from tools import grade
 from tools._teach import autograder
@@ -73,6 +74,27 @@ def test_the_gradescope_archive_runs_and_writes_results(grader, tmp_path):
 @pytest.mark.parametrize(("steps", "most"), [([1], 10), ([1, 2, 3, 4], 75)])
 def test_an_assignment_is_worth_only_the_points_of_its_steps(steps, most, tmp_path):
     assert [result.most for _, result in grade.judge("store", tmp_path, steps=steps)] == [most]
+
+
+def test_a_submission_that_was_zipped_with_its_folder_is_graded(tmp_path):
+    (tmp_path / "week 2").mkdir()
+    (tmp_path / "week 2" / "my_store.py").write_bytes((STORES / "one_class.py").read_bytes())
+    grade.main("store", str(tmp_path), str(tmp_path / "results.json"), steps=[1])
+    assert [test["score"] for test in json.loads((tmp_path / "results.json").read_text("utf-8"))["tests"]] == [10]
+
+
+def test_of_two_files_in_folders_neither_is_guessed_and_both_are_named(tmp_path):
+    for folder in ("new", "old"):
+        (tmp_path / folder).mkdir()
+        (tmp_path / folder / "my_store.py").write_text(NOTHING, "utf-8")
+    ((_, result),) = grade.judge("store", tmp_path)
+    assert "Python files found: new/my_store.py, old/my_store.py." in result.says
+
+
+@pytest.mark.parametrize("limit_messages", [False, True])
+def test_an_assignment_limits_messages_only_if_the_teacher_asks(limit_messages):
+    project = grade.load_project("store", [4], limit_messages)
+    assert [one.limits_cost for checks in project.steps.values() for one in checks if one.cost] == [limit_messages]
 
 
 def test_a_step_that_does_not_exist_is_refused_when_packing(tmp_path):
@@ -151,7 +173,7 @@ def test_the_classroom_50_autograder_writes_a_result_record(grader, tmp_path):
     record = json.loads((tmp_path / "result.json").read_text("utf-8"))
     assert (record["schema"], record["classroom"], record["submission"]) == ("classroom50/result/v1", "c", "submit/1")
     assert (record["score"], record["max-score"]) == (0, MOST), output
-    assert "must contain a file named my_store.py" in record["tests"][0]["output"]
+    assert "must contain exactly one file named my_store.py" in record["tests"][0]["output"]
 
 
 def test_the_pytest_suite_records_the_points_in_its_junit_report(grader, tmp_path):
