@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from distlib.project import messages
-from distlib.project.grader import cluster_state, student_process
+from distlib.project.grader import _traffic, cluster_state, student_process
 from distlib.project.skeleton import Server
 from distlib.project.store import _GROWTH_OF_A_LOG, PROJECT
 
@@ -24,7 +24,8 @@ HANDOUT = prose("project.ipynb")
 
 
 def section(title):
-    return HANDOUT.split(f"\n## {title}\n")[1].split("\n## ")[0]
+    """Return the text under a heading, including its subsections."""
+    return re.search(rf"(?ms)^(#+) {title}\n(.*?)(?=^(?!\1#)#+ |\Z)", HANDOUT)[2]
 
 
 @pytest.mark.parametrize(("number", "title"), list(enumerate(PROJECT.steps, 1)))
@@ -32,6 +33,7 @@ def test_each_step_lists_the_graders_checks_with_their_points(number, title):
     listed = re.findall(r"^- \*(.+?)\* \((\d+) points\)", section(f"Step {number}: {title}"), re.MULTILINE)
     expected = [(check.name.lower(), check.points) for check in PROJECT.steps[title]]
     assert [(name.lower(), int(points)) for name, points in listed] == expected
+    assert f"*{sum(points for _, points in expected)} points, " in section(f"Step {number}: {title}")
 
 
 def test_the_overview_adds_up_the_graders_points():
@@ -56,6 +58,7 @@ def test_the_budgets_are_the_graders():
     assert f"{student_process.MOST_QUESTIONS:,} distinct calls" in HANDOUT
     assert f"{cluster_state.MOST_ON_THE_WAY:,} messages in flight" in HANDOUT
     assert f"{student_process.MEMORY_BYTES >> 20} MiB" in HANDOUT
+    assert f"More than {_traffic.MOST_PER_REQUEST} `AppendEntries` per request" in HANDOUT
 
 
 @pytest.mark.parametrize("name", messages.__all__)
@@ -75,7 +78,7 @@ def test_every_section_to_read_is_a_heading_of_the_linked_chapter():
 def test_the_checks_that_end_with_the_search_say_so():
     listed = re.findall(r"^- \*.+?\* \(\d+ points\).*", HANDOUT, re.MULTILINE)
     searching = [check.search is not None for checks in PROJECT.steps.values() for check in checks]
-    assert ["ends with the random search" in line for line in listed] == searching
+    assert ["random search" in line for line in listed] == searching
 
 
 def test_the_allowed_growth_of_the_saved_state_is_the_graders():
