@@ -170,7 +170,7 @@ def answer(code: str, page: str, number: int) -> str:
     reader = sys.modules["reader"] = ModuleType("reader")  # dataclasses look up the module that defines them
     before = TAUGHT + above
     linecache.cache[ABOVE] = len(before), None, before.splitlines(keepends=True), ABOVE  # so that it can be shown
-    vars(reader)["display"] = _display
+    vars(reader).update(display=_display, input=_input)
     with taken():  # The cells above have shown their figures already.
         exec(compile(before, ABOVE, "exec"), vars(reader))
     last.clear()
@@ -194,8 +194,8 @@ def answer(code: str, page: str, number: int) -> str:
         except OutOfTime as error:
             own = [frame for frame in extract_tb(error.__traceback__) if frame.filename == FILE]
             parts.append(_refusal("".join(f"Line {frame.lineno}: {frame.line}\n" for frame in own[-1:]) + ENDLESS))
-        except Exception as error:
-            parts.append(told(error))
+        except (Exception, SystemExit) as error:
+            parts.append(_error(error, FILE))
     parts[:0] = [figure.html for figure in displayed]
     drawn, said = picture(), printed.getvalue()
     if said.rstrip():
@@ -249,11 +249,6 @@ def run(code: str, names: dict[str, Any], file: str = FILE) -> list[str]:
     return []
 
 
-def told(error: Exception) -> str:
-    """Format an error as HTML, with the reader's line, the message and a collapsed list of the preceding steps."""
-    return _error(error, FILE)
-
-
 def _display(*values: object) -> None:
     """Stand in for the function that IPython gives every notebook."""
     for value in values:
@@ -263,8 +258,15 @@ def _display(*values: object) -> None:
             print(value)
 
 
-def _error(error: Exception, file: str) -> str:
+def _input(prompt: object = "") -> str:
+    """Stand in for the built-in function, which has no terminal to read from."""
+    raise RuntimeError("A cell in the page can't ask for input. Write the value in the code instead.")
+
+
+def _error(error: Any, file: str) -> str:
     """Format an error in the code that was compiled under the name `file`."""
+    if isinstance(error, _listing.ListingError):  # Its traceback ends at the listing's mark, which is never at fault.
+        return _refusal(str(error))
     said, line, steps = _explained(error, file)
     if isinstance(error, SyntaxError) and error.filename == file and error.lineno:
         said, line = f"{type(error).__name__}: {error.msg}\n{_character_advice(error)}".rstrip(), _with_caret(error)

@@ -85,7 +85,7 @@ class Session:
         """The file name of the cell and the name of each edited function that hasn't run yet."""
         notebook = sys.modules["__main__"] = ModuleType("__main__")
         self.names = vars(notebook)
-        self.names["display"] = sandbox._display
+        self.names.update(display=sandbox._display, input=sandbox._input)
         exec(sandbox.TAUGHT, self.names)
         self.check = Check(self.names, {})
         self._claim = claims.claim
@@ -167,12 +167,12 @@ class Session:
         ]
         number = (suspects or visited or [self.number])[-1]
         if isinstance(error, ListingError):
-            return _text(str(error)) + _mark("error"), self.number
+            return sandbox._error(error, _file(self.number)), self.number
         if isinstance(error, sandbox.OnlyInNotebooksError):
             return _text(f"The browser's Python has no {error}, so this needs the notebook.") + _mark("error"), number
         if isinstance(error, SyntaxError) or not (answer := self.check.explain(error)):
             number = self.number if isinstance(error, SyntaxError) else number
-            return sandbox._error(error, _file(number)), number  # type: ignore[arg-type]  # It can format SystemExit too.
+            return sandbox._error(error, _file(number)), number
         answer.printed = self._all_printed()
         return (answer.html + _mark("error"), number) if answer.error else (answer.html + _mark("wrong"), None)
 

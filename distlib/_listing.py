@@ -111,10 +111,15 @@ class listing:
         for name in changed:
             if name not in {*known, *called, *dir(self._original)}:
                 raise ListingError(f"Nothing calls `{name}`. Check its spelling, or call it from this listing.")
-            for used in sorted(globals_in(functions_in(node)[name]) - self._library - vars(builtins).keys()):
+            function = functions_in(node)[name]
+            for used in sorted(globals_in(function) - self._library - vars(builtins).keys()):
                 # If an assignment has been deleted, the notebook's variable mustn't stand in for the local one.
                 if used not in self._notebook or (name in known and used in _assigned(known[name])):
-                    raise ListingError(f"`{name}` uses `{used}`, which has no value. Define it before you use it.")
+                    row = min(at.lineno for at in ast.walk(function) if isinstance(at, ast.Name) and at.id == used)
+                    line = f"Line {row}: {linecache.getline(self._file, row).strip()}\n"
+                    raise ListingError(
+                        f"{line}`{name}` uses `{used}`, which has no value. Define it before you use it."
+                    )
                 borrowed[used] = self._notebook[used]
         node.decorator_list, made = [], dict[str, Any]()
         with ExitStack() as undo:

@@ -16,6 +16,7 @@ from distlib.runtimes.explorer.breadth_first import Search
 from distlib.runtimes.manual_run import Play
 from distlib.runtimes.simulator.simulation import Simulation
 from distlib.runtimes.trace import Event, Trace
+from distlib.runtimes.validation import require_step
 
 MOST_EVENTS = 2_000
 
@@ -36,17 +37,25 @@ def run_so_far(error: BaseException) -> tuple[Trace, dict[str, Any], dict[str, T
 
 
 def rejected_return(error: BaseException, call: Callable[[], object]) -> list[tuple[FrameType, int]]:
-    """Repeat a call, to find the `return` of the effect that its error quotes. That handler is in no traceback."""
+    """Repeat a call, to find the `return` of the result or effect that its error rejects, which is in no traceback."""
     places: list[tuple[FrameType, int]] = []
     said, culprit = str(error), None
+    steps = [at.f_locals["step"] for at, _ in walk_tb(error.__traceback__) if at.f_code is require_step.__code__]
 
     def record(frame: FrameType, event: str, value: Any) -> None:
         nonlocal culprit
-        match event, value:
-            case "return", (Node(), [*effects]) if not frame.f_globals["__name__"].startswith("distlib.runtimes"):
+        if event != "return" or frame.f_globals["__name__"].startswith("distlib.runtimes"):
+            return
+        match value:
+            case _ if steps:
+                is_result = isinstance(value, tuple) or frame.f_code.co_name.startswith("on_")
+                named = [value] if is_result and value in steps else []
+            case Node(), [*effects]:
                 named = [each for each in effects if _is_quoted(each, said)]
-                if named and not any(each is culprit for each in named):  # Its callers only pass it on.
-                    culprit, places[:] = named[0], [(frame, frame.f_lineno)]
+            case _:
+                return
+        if named and not any(each is culprit for each in named):  # Its callers only pass it on.
+            culprit, places[:] = named[0], [(frame, frame.f_lineno)]
 
     earlier = sys.getprofile()
     sys.setprofile(record)

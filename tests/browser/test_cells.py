@@ -173,6 +173,13 @@ def test_an_endless_loop_in_a_cell_is_stopped_at_its_line(packed: Path) -> None:
     assert answer.startswith("<pre>Line 2: while True: pass\nThe cell was stopped")
 
 
+def test_a_cell_that_exits_or_asks_for_input_is_told_so_at_its_line(packed):
+    page = "transactions/two_phase_commit"
+    exits, asks = answers(packed, ("import sys\nsys.exit(0)", page, 0), ("input()", page, 0))
+    assert exits.startswith("<pre>Line 2: sys.exit(0)\nSystemExit")
+    assert asks.startswith("<pre>Line 1: input()\nRuntimeError: A cell in the page can't ask for input.")
+
+
 def test_the_core_concepts_exercise_accepts_any_type_of_answer(packed: Path) -> None:
     told = {
         "{1, 2}": "Right.",

@@ -200,3 +200,22 @@ def test_the_checks_above_the_first_edit_are_left_out_and_all_those_below_it_run
     edit = ECHO, ECHO.replace("min(self.count + 1, 1)", "self.count + 1"), False
     verdict, _ = checked(packed, (above, above, True), edit, (harmless, harmless, True), (ECHO_CHECK, ECHO_CHECK, True))
     assert verdict.startswith('✗ "once" fails')
+
+
+@pytest.mark.parametrize(
+    ("old", "new"),
+    [
+        ("return self, (answer,)", "return self, (answer)"),
+        ("return self, (answer,)", "return (answer,)"),
+        ("Answer(turn, self.newest)),)", "Answer(turn, self.newest)))"),
+        ("if version <=", "if verison <="),
+    ],
+)
+def test_a_slip_in_a_listing_is_reported_at_its_own_line(packed, old, new):
+    edited = REPLICA.replace(old, new)
+    [(number, line)] = [(number, line) for number, line in enumerate(edited.splitlines(), start=1) if new in line]
+    said, faulty = checked(
+        packed, (VOTING, VOTING, False), (REPLICA, edited, False), (VOTING_CHECK, VOTING_CHECK, True)
+    )
+    assert (re.findall(r"Line \d+: .*", said), faulty) == ([f"Line {number}: {line.strip()}"], 1)
+    assert "arose later" not in said
