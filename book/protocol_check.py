@@ -32,7 +32,8 @@ from book.kernel.needs import Statement, code_of, needs, statements, used
 from book.translation import in_its_language
 from distlib import claims
 from distlib._answer.answer import Answer, shortened
-from distlib._answer.check import LABEL, SENTENCES, Check
+from distlib._answer.check import Check
+from distlib._answer.teller import LABEL, SENTENCES
 from distlib._answer.time_limit import OutOfTime
 from distlib._listing import ListingError, mark_of
 from distlib.figures.figure import inline, taken
@@ -79,7 +80,7 @@ class Session:
         self.cells = [cell._replace(is_check=cell.is_check and number >= first) for number, cell in enumerate(cells)]
         self.number = 0  # of the cell that is running
         self.ticks, self.printed, self.from_handlers = StringIO(), StringIO(), StringIO()
-        self.passed: list[str] = []
+        self.passed: list[str] = []  # the HTML of each claim that holds
         self.figures: list[str] = []
         self.uncalled: set[tuple[str, str]] = set()
         """The file name of the cell and the name of each edited function that hasn't run yet."""
@@ -135,7 +136,8 @@ class Session:
                 ways[way] = all(result)
         with redirect_stdout(self.ticks):
             self._claim(what, **ways)
-        self.passed.append(what)
+        counts = [result for way, result in ways.items() if way in ("simulated", "checked") and type(result) is int]
+        self.passed.append(inline(what) + "".join(f"<span>: {count:,}</span>" for count in counts[:1]))
 
     def report(self) -> str:
         """Return the answer as HTML."""
@@ -150,7 +152,7 @@ class Session:
         verdict = (
             [NO_PROOF, f"Your edit of {', '.join(changes)} is in force."] if changes else ["The book's code passes."]
         )
-        ticks = "".join(f"<li><b>✓</b> {inline(what)}</li>" for what in self.passed)
+        ticks = "".join(f"<li><b>✓</b> {passed}</li>" for passed in self.passed)
         figures = [f'<ul class="ds-ticks">{ticks}</ul>', *self.figures]
         printed = self._all_printed()
         if printed and not self.from_handlers.tell() and printed.count("\n") < MOST_OPEN_LINES:

@@ -10,12 +10,12 @@ from jupyter_client.manager import start_new_kernel
 
 from book.translation import Words, for_answers, in_an_answer, in_html
 from distlib import _hooks, claim, explore, simulate, stress
-from distlib._answer import CARRY_ON, time_limit
+from distlib._answer import CARRY_ON, differences, time_limit
 from distlib._answer.check import Check
-from distlib._answer.sentences import _changes, _effect
+from distlib._answer.sentences import _changes, _effect, _value
 from distlib.mathematics.latency import Constant
-from distlib.node import Complete, Map, Node, Save, Send, SetTimer, message
-from distlib.runtimes.faults import Link, Network
+from distlib.node import Complete, Map, Node, ReadClock, Save, Send, SetTimer, message
+from distlib.runtimes.faults import Crash, Link, Network
 from distlib.runtimes.trace import Kind
 from tests.repository import ROOT
 from tests.test_listing import CARELESS, IMPORTS
@@ -113,6 +113,11 @@ def searched(**options):
     return lambda: claim("it works", checked=explore(SHOP, messages="multiset", **options))
 
 
+def simulated(seconds, delay=0.002):
+    network = Network(Link(Constant(delay)))
+    return lambda: claim("it works", simulated=not simulate(SHOP, seed=1, network=network, until_seconds=seconds).trace)
+
+
 def test_an_answer_has_the_values_then_the_steps_that_differ_then_the_picture():
     answer = answer_to(never_counts, searched(always=SAFE))
     assert answer.verdict == ["a and b both have number 1.", '"one each" fails after 4 steps.']
@@ -133,6 +138,54 @@ def test_a_save_is_mentioned_only_where_a_crash_makes_it_matter(edit, told):
     answer = answer_to(edit, searched(always=SAFE, crashes={"counter": 1}, stop_at_violation=True))
     assert told in repr(answer)
     assert len(answer.steps) == 1
+
+
+@pytest.mark.parametrize(("edit", "blames"), [(sends_first, 0), (never_saves, 2)])
+def test_a_crash_is_blamed_only_for_a_save_that_it_lost(edit, blames):
+    def cell():
+        claim("it works", simulated=not simulate(SHOP, seed=1, faults=[Crash("counter", at_seconds=1)]).trace)
+
+    answer = answer_to(edit, cell)
+    assert (len(answer.steps), repr(answer).count("counter crashes")) == (2, blames)
+
+
+@pytest.mark.parametrize(("limit", "count"), [(1000, "in 9 other"), (12, "in at least 2 other")])
+def test_a_count_that_stopped_at_a_limit_says_at_least(monkeypatch, limit, count):
+    monkeypatch.setattr(differences, "MOST_INPUTS", limit)
+    assert count in repr(answer_to(never_rests, simulated(10.5)))
+
+
+def test_a_field_is_not_called_unchanged_if_the_clocks_handler_may_still_set_it(monkeypatch):
+    monkeypatch.setattr(Counter, "on_clock", lambda self, name, seconds: BOOK(self, name))
+    answer = answer_to(lambda self, customer: (self, (ReadClock(customer),)), simulated(1))
+    assert answer.steps[0][1] == "Your code reads its clock."
+
+
+@pytest.mark.parametrize("cell", [searched(always=SAFE), simulated(1)], ids=["search", "simulation"])
+def test_a_later_error_shows_where_the_edit_mattered(monkeypatch, cell):
+    monkeypatch.setattr(Customer, "on_ticket", lambda self, counter, number: (self, ()) if int(number) else None)
+    answer = answer_to(lambda self, customer: (self, (Send(customer, Ticket("one")),)), cell)
+    assert "ValueError" in answer.error
+    assert "sends “ticket” `(number=one)`" in answer.steps[0][1]
+
+
+def test_a_goal_that_needs_a_crashed_node_says_that_it_stays_down():
+    answer = answer_to(BOOK, searched(eventually_possible=SERVED, crashes={"counter": 1}))
+    assert answer.verdict[-1] == "In this run, counter stays down."
+
+
+def test_values_that_differ_never_look_the_same_and_each_line_of_a_text_is_quoted():
+    near, one = Send("a", Ticket(1 + 1e-9)), Send("a", Ticket(1.0))
+    assert _effect(near, [near], [one]) == "sends “ticket” `(number=1.000000001)` to a"
+    assert _value("line 1\nline 2") == "“line 1”, “line 2”"
+
+
+def test_an_endless_run_names_the_message_that_it_repeats():
+    def cell():
+        simulate(SHOP, seed=1, max_events=2_000_000)
+
+    answer = answer_to(lambda self, customer: (self, (Send("counter", Take()),)), cell, is_limited=True)
+    assert answer.verdict[-1] == "counter sends “take” to itself again and again."
 
 
 @pytest.mark.parametrize("kind", ["sometimes", "eventually", "eventually_possible"])
@@ -158,11 +211,6 @@ def test_a_failed_simulation_is_explained_like_a_search(cell):
     assert "<svg" in answer.picture
     assert "ticket 1" in answer.details
     assert "  b: receive ticket 1 from " in answer.details
-
-
-def simulated(seconds, delay=0.002):
-    network = Network(Link(Constant(delay)))
-    return lambda: claim("it works", simulated=not simulate(SHOP, seed=1, network=network, until_seconds=seconds).trace)
 
 
 @pytest.mark.parametrize(("delay", "time", "unit"), [(0.002, "At 2 ms", ">ms<"), (19.5, "At 19.5 s", ">s<")])

@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import AbstractContextManager, redirect_stdout, suppress
 from io import StringIO
+from itertools import islice
 from random import Random
 from typing import Any, NamedTuple, TypeAlias
 
@@ -31,26 +32,45 @@ class Difference(NamedTuple):
     yours: Any
     books: Any
 
+    @property
+    def kind(self) -> tuple[Any, ...]:
+        """What differences that would be told in much the same words have in common."""
+        effects = (tuple(map(type, step[1])) for step in (self.yours, self.books))
+        return type(self.before), self.event.kind, type(self.event.value), *effects
+
+
+def attempt(function: Callable[..., Any], *arguments: Any) -> Any:
+    """Call the reader's or the chapter's code, and return None if it raises an error. An edit can cause any error."""
+    with suppress(Exception):
+        return function(*arguments)
+    return None
+
 
 def differences(trace: Trace, asked: Mapping[str, Any], books_code: BooksCode) -> list[Difference]:
     """Return the inputs that the two versions handle differently. `asked` holds the arguments that led to the run."""
-    inputs = [*_inputs(trace, asked)]
+    inputs = [*islice(_inputs(trace, asked), MOST_INPUTS)]
     with redirect_stdout(StringIO()):
-        yours = [_handle(*each) for each in inputs]
+        # One version needn't work in a state that only the other can reach.
+        yours = [attempt(_handle, *each) for each in inputs]
         with books_code():
-            books = [_handle(*each) for each in inputs]
+            books = [attempt(_handle, *each) for each in inputs]
     every = [Difference(*given, *steps) for given, *steps in zip(inputs, yours, books, strict=True)]
     found = [one for one in every if one.yours and one.books and one.yours != one.books]
     if trace._counts_steps:  # Such a run ignores how long a timer takes.
         found = [one for one in found if _untimed(one.yours) != _untimed(one.books)]
-    return [one for one in found if not is_about_saving(one) or crash_after(trace, one.event)] or found
+    return [one for one in found if not is_about_saving(one) or losing_crash(trace, one)] or found
+
+
+def is_cut_short(trace: Trace) -> bool:
+    """Return whether a run has more inputs than `differences` compares."""
+    return sum(event.state is not None for event in trace) > MOST_INPUTS
 
 
 def prints(trace: Trace, asked: Mapping[str, Any]) -> Iterator[tuple[Event, str]]:
     """Yield each input of a run whose handler prints something, with that text."""
     for event, node in _inputs(trace, asked):
         with redirect_stdout(StringIO()) as printed:
-            _handle(event, node)
+            attempt(_handle, event, node)
         if text := printed.getvalue().rstrip():
             yield event, text
 
@@ -61,9 +81,16 @@ def is_about_saving(one: Difference) -> bool:
     return bool(one.yours[0] == one.books[0] and yours == books)
 
 
-def crash_after(trace: Trace, event: Event) -> Event | None:
-    """Return the next crash of an event's node."""
-    return next((each for each in trace.of(Kind.CRASH, node=event.node) if each.number > event.number), None)
+def losing_crash(trace: Trace, one: Difference) -> Event | None:
+    """Return the next crash of a node, unless its disk then holds what the book's code saves here, or a later save."""
+    yours, books = ([each for each in step[1] if isinstance(each, Save)] for step in (one.yours, one.books))
+    first_cause = one.event.number if yours == books else one.event.number + 1
+    for event in trace.of(Kind.SAVE, Kind.CRASH, node=one.event.node):
+        if event.kind is Kind.CRASH and event.number > one.event.number:
+            return event
+        if event.cause is not None and event.cause >= first_cause and event.note != "unforced":
+            break
+    return None
 
 
 def continued(trace: Trace, asked: Mapping[str, Any], seed: int = 0) -> Trace:
@@ -84,7 +111,7 @@ def continued(trace: Trace, asked: Mapping[str, Any], seed: int = 0) -> Trace:
 def _inputs(trace: Trace, asked: Mapping[str, Any]) -> Iterator[tuple[Event, Any]]:
     """Yield each input with the node that got it, but not the boot of a node that the search started in mid-run."""
     latest: dict[str, Any] = {}
-    for event in [each for each in trace if each.state is not None][:MOST_INPUTS]:
+    for event in (each for each in trace if each.state is not None):
         if event.kind is not Kind.START:
             yield event, latest[event.node]
         elif event.node in latest or event.node not in asked.get("start", ()):
@@ -93,15 +120,13 @@ def _inputs(trace: Trace, asked: Mapping[str, Any]) -> Iterator[tuple[Event, Any
 
 
 def _handle(event: Event, node: Any) -> Any:
-    with suppress(Exception):  # One version needn't work in a state that only the other can reach.
-        if event.kind is Kind.DELIVER:
-            after, effects = node.on_message(event.peer, event.value)
-        elif event.kind in RESULT_HANDLERS:
-            after, effects = getattr(node, RESULT_HANDLERS[event.kind])(*event.value)
-        else:
-            after, effects = (node.on_start if event.kind is Kind.START else node.on_timer)(event.value)
-        return after, tuple(effects)
-    return None
+    if event.kind is Kind.DELIVER:
+        after, effects = node.on_message(event.peer, event.value)
+    elif event.kind in RESULT_HANDLERS:
+        after, effects = getattr(node, RESULT_HANDLERS[event.kind])(*event.value)
+    else:
+        after, effects = (node.on_start if event.kind is Kind.START else node.on_timer)(event.value)
+    return after, tuple(effects)
 
 
 def _untimed(step: Any) -> Any:

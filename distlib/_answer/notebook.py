@@ -36,10 +36,10 @@ def explaining(
             return show(*values, **options)
         return held.extend(values)  # type: ignore[arg-type]
 
-    def stop(what: str, message: str, search: Any) -> None:
+    def stop(what: str, message: str, cause: Any) -> None:
         """Explain a failed claim, and raise its usual error, of which the notebook then shows only a summary."""
         with suppress(Exception):  # Nothing may take the place of that error.
-            check.fail(what, message, search)
+            check.fail(what, message, cause)
         error = AssertionError(message)
         shown = f"The claim “{what}” gets no tick. The reason is below." if check.answer else message
         vars(error)["_render_traceback_"] = lambda: [f"AssertionError: {shown}", CARRY_ON]

@@ -3,21 +3,34 @@
 from __future__ import annotations
 
 import re
+from collections import Counter
 from collections.abc import Iterator, Mapping
 from dataclasses import fields, is_dataclass
 from enum import Enum
 from typing import Any
 
-from distlib._answer.differences import Difference, crash_after, is_about_saving
+from distlib._answer.differences import Difference, is_about_saving, losing_crash
 from distlib.figures._spacetime_marks import time_unit
 from distlib.figures.wording import words
-from distlib.node import CancelTimer, Complete, Invoke, Message, Outcome, ReadClock, Save, Send, SetTimer, spaced
+from distlib.node import (
+    CancelTimer,
+    Choose,
+    Complete,
+    Invoke,
+    Message,
+    Outcome,
+    ReadClock,
+    Save,
+    Send,
+    SetTimer,
+    spaced,
+)
 from distlib.node import words as timer_words
 from distlib.runtimes.trace import Event, Kind, Trace
 from distlib.runtimes.validation import join
 
 LONGEST = 44  # characters in a value
-MOST_FIELDS, MOST_DEEDS = 2, 4
+MOST_FIELDS, MOST_DEEDS, FEWEST_REPEATS = 2, 4, 10
 ABSENT = object()
 
 
@@ -55,11 +68,20 @@ def told(trace: Trace, one: Difference) -> Iterator[str]:
             yield "The book's code does nothing."
         else:
             yield f"The book's code {', then '.join(books)}." if books else "The book's code doesn't."
-    if is_about_saving(one) and (crash := crash_after(trace, one.event)):
+    if is_about_saving(one) and (crash := losing_crash(trace, one)):
         if crash.time_seconds == one.event.time_seconds:
             yield f"Partway through this step, {crash.node} crashes."
         else:
             yield f"{when(trace, crash)}, {crash.node} crashes and loses what it hasn't saved."
+
+
+def repetition(trace: Trace) -> Iterator[str]:
+    """Yield a sentence if most of a run's deliveries are of one message, which its sender keeps sending."""
+    arrivals = Counter((each.peer, each.node, each.value) for each in trace.of(Kind.DELIVER))
+    for (source, target, message), count in arrivals.most_common(1):
+        sends = sum((each.peer, each.value) == (target, message) for each in trace.of(Kind.SEND, node=source))
+        if min(count, sends) > max(FEWEST_REPEATS, arrivals.total() / 2):
+            yield f"{source} sends {_message(message)} to {'itself' if source == target else target} again and again."
 
 
 def _input(event: Event) -> str:
@@ -77,6 +99,8 @@ def _deeds(before: Any, own: Any, other: Any) -> list[str]:
     """Return what one version does, and the other doesn't."""
     every = [*_changes("", before, own[0], other[0])]
     changes = [each for each in every if not each.startswith("leaves")]
+    if any(isinstance(each, ReadClock | Choose) for each in own[1]):
+        every = changes  # The step isn't over, and the next handler may set what this one leaves.
     effects = [each for each in own[1] if each not in other[1]]
     if own[0] != other[0] and any(isinstance(each, Save) for each in other[1]):
         effects = [each for each in effects if not isinstance(each, Save)]  # The fields say how the saves differ.
@@ -108,9 +132,9 @@ def _changes(path: str, old: Any, new: Any, other: Any) -> Iterator[str]:
     elif new is ABSENT:
         yield f"leaves `{path}` unset" if old is ABSENT else f"removes `{path}`"
     elif new == old:
-        yield f"leaves `{path}` as `{_value(old)}`" if _value(old) else f"leaves `{path}` unchanged"
+        yield f"leaves `{path}` as `{_apart(old, other)}`" if _value(old) else f"leaves `{path}` unchanged"
     elif _value(new):
-        yield f"sets `{path}` to `{_value(new)}`"
+        yield f"sets `{path}` to `{_apart(new, other)}`"
     elif isinstance(new, tuple | frozenset) and type(old) is type(new) and len(new) != len(old):
         yield f"changes the length of `{path}` from {len(old)} to {len(new)}"
     else:
@@ -130,7 +154,7 @@ def _effect(effect: Any, own: Any, others: Any) -> str:
             if not forced:
                 return "saves without flushing"
             if rival and _value(value):
-                return f"saves `{_value(value)}` to disk"
+                return f"saves `{_apart(value, rival.value)}` to disk"
             part = (
                 re.fullmatch("sets (`.+`) to (.+)", next(_changes("", ..., value, rival.value), "")) if rival else None
             )
@@ -144,7 +168,7 @@ def _effect(effect: Any, own: Any, others: Any) -> str:
         case Invoke(operation):
             return f"begins the operation “{timer_words(operation)}”"
         case Complete(result, Outcome.OK) if result is not None or getattr(rival, "result", None) is not None:
-            return f"completes its operation with the result `{_value(result) or '…'}`"
+            return f"completes its operation with the result `{_apart(result, getattr(rival, 'result', result))}`"
         case Complete(_, outcome):
             return f"ends its operation as “{outcome.value}”"
     return "reads its clock" if isinstance(effect, ReadClock) else "makes a random choice"
@@ -156,11 +180,20 @@ def _message(message: Any, unlike: Any = None) -> str:
         return f"“{_value(message) or spaced(type(message).__name__)}”"
     parts = {each.name: getattr(message, each.name) for each in fields(message)}  # type: ignore[arg-type]
     if unlike is not None and unlike != message:
-        shown = [f"{name}={_value(part) or '…'}" for name, part in parts.items() if part != getattr(unlike, name)]
+        shown = [
+            f"{name}={_apart(part, its)}" for name, part in parts.items() if part != (its := getattr(unlike, name))
+        ]
     else:
         shown = [f"{name}={_value(part)}" for name, part in parts.items() if _value(part)]
     details = f" `({', '.join(shown[:MOST_DEEDS])})`" if shown else ""
     return f"“{spaced(type(message).__name__)}”{details}"
+
+
+def _apart(value: Any, other: Any) -> str:
+    """Return a value, in a form that doesn't look like the `other` one unless they are equal."""
+    if value == other or _value(value) != _value(other):
+        return _value(value) or "…"
+    return repr(value) if len(repr(value)) <= LONGEST and repr(value) != repr(other) else "…"
 
 
 def _value(value: Any) -> str:
@@ -181,4 +214,6 @@ def _value(value: Any) -> str:
             text = f"{{{', '.join(sorted(_value(each) or LONGEST * '…' for each in value))}}}"
         case _:
             text = words(value)
+    if "\n" in text:
+        text = ", ".join(f"“{line}”" for line in text.split("\n"))
     return text if len(text) <= LONGEST else ""

@@ -57,7 +57,7 @@ def note_the_step(error: Exception, kind: Kind, node: str, value: Any, source: s
 
 def note_the_steps(error: Exception, trace: Trace) -> None:
     """Add the steps that led to an error to its notes, ending with the one that raised it."""
-    lines = [*step_lines(trace)]
+    lines, vars(error)["_trace"] = [*step_lines(trace)], trace
     if event := vars(error).pop("_step", None):
         number = f"{trace.steps + 1 if trace else 0:4}" if trace._counts_steps else " " * 8
         lines.append(f" {number}  {event.node}: {described(event)}; raise {type(error).__name__}")

@@ -160,10 +160,13 @@ class InvariantViolated(AssertionError):
         self.name = name
         self.run = run
 
-    def __str__(self) -> str:
+    @property
+    def _finding(self) -> str:
         names = join(f"`{name}`" for name in (self.name, *self._others))
-        message = f"{names} {'do' if self._others else 'does'} not hold at {self.run.time_seconds:.6f} s"
-        trace = self.run.trace
+        return f"{names} {'do' if self._others else 'does'} not hold at {self.run.time_seconds:.6f} s"
+
+    def __str__(self) -> str:
+        message, trace = self._finding, self.run.trace
         if not trace:
             return f"{message} (run with record=True to see the events that led to it)"
         return f"{message}. The causal chain of the last event:\n{Trace(tuple(trace.why(trace[-1])), trace.names)}"

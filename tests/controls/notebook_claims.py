@@ -7,7 +7,7 @@ from unittest.mock import patch
 
 from book.kernel.needs import needs
 from distlib import _hooks, explore, stress
-from distlib._answer.check import SENTENCES
+from distlib._answer.teller import SENTENCES
 from distlib.analysis._stress import counterexample, search
 from distlib.claims import MIME_TYPE
 from tests.chapters import controls_path

@@ -5,7 +5,8 @@ import sys
 import pytest
 
 from distlib import _hooks
-from distlib._answer.check import SENTENCES, Check, worded
+from distlib._answer.check import Check
+from distlib._answer.teller import SENTENCES, worded
 from distlib.claims import MIME_TYPE
 from distlib.runtimes.run import InvariantViolated
 from tests.chapters import CHAPTERS
@@ -37,10 +38,10 @@ class Wording(Check):
         super().__init__({}, {})
         self.words, self.namespace = words, namespace
 
-    def fail(self, what, message, search):
-        return self.words not in (None, what) or super().fail(what, message, search)
+    def fail(self, what, message, cause):
+        return self.words not in (None, what) or super().fail(what, message, cause)
 
-    def _opening(self, name, run, finding):
+    def opening(self, name, run, finding):
         function = self.namespace().get(SENTENCES, {}).get(name)
         sentences, events = worded(function, run) if function else ([], [])
         assert all(event.node and event in run for event in events), "A sentence must name a node's event in this run."

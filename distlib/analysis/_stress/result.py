@@ -23,6 +23,7 @@ class Findings:
     unwitnessed: tuple[str, ...]
     error: Exception | None = None
     _failure: str = ""
+    _reasons: tuple[str, ...] = ()  # how a goal was missed
     _warnings: tuple[str, ...] = ()
     _details: tuple[str, ...] = ()  # what a pass exercised, or a missed goal's faults and pending timers
     _notes: tuple[str, ...] = ()  # the assumptions that the result depends on
@@ -44,7 +45,8 @@ class Findings:
 
     def __str__(self) -> str:
         missing = [f'"{name}" never happened.' for name in self.unwitnessed]
-        sentences = [self._failure] if self._failure else [*missing, f"Nothing failed in {self.tried}."]
+        failure = " ".join([self._failure, *self._reasons])
+        sentences = [failure] if failure else [*missing, f"Nothing failed in {self.tried}."]
         return "\n".join(map(wrapped, [*sentences, *self._details, *self._notes, *self._warnings, *self._ending]))
 
     def __repr__(self) -> str:

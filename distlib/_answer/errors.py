@@ -1,0 +1,78 @@
+"""Answer a check that an error or the time limit has stopped."""
+
+from __future__ import annotations
+
+import linecache
+import re
+from collections.abc import Iterable
+from functools import partial
+from traceback import extract_tb, walk_tb
+from types import FrameType
+from typing import Any
+
+from distlib._answer.answer import Answer
+from distlib._answer.interrupted import rejected_return, run_so_far
+from distlib._answer.sentences import repetition
+from distlib._answer.teller import SO_FAR, Teller
+from distlib._answer.time_limit import OutOfTime
+from distlib.runtimes._mistakes import _explained
+from distlib.runtimes.explorer.verdict import _failure
+from distlib.runtimes.trace import _failing
+
+PROTOCOLS = re.compile(r"distlib\.(caching|client|computing|consistency|fault_tolerance|file_systems|transactions)")
+
+
+def of_loop(teller: Teller, error: OutOfTime) -> Answer | None:
+    """Return the answer if one function has used up the time."""
+    function, line = _last_line(teller, (each for each in walk_tb(error.__traceback__) if each[0] in error.frames))
+    verdict = [f"The check was stopped, because `{function}` kept running.", "Does it have a loop that never ends?"]
+    return Answer("?", verdict, error=line) if function else None
+
+
+def of_endless_run(teller: Teller, error: BaseException) -> Answer:
+    """Return the answer for a search or a simulation that has run out of time, or of room for messages."""
+    run, asked, violations = run_so_far(error)
+    for name, failing in violations.items():
+        return teller.show(teller.opening(name, failing, _failure(name, failing)), _failing(failing), asked)
+    if isinstance(error, OutOfTime):
+        cause = "Your version may run forever, or have endlessly many states."
+        answer = Answer("?", ["The check was stopped, because it took far longer than the book's.", cause])
+        answer.verdict += repetition(run)
+    else:
+        answer = Answer("?", ["The search can't finish.", "A node sends the same message again and again."], str(error))
+    return teller.show(answer, run, asked, SO_FAR)
+
+
+def of_error(teller: Teller, error: BaseException, unfinished: partial[Any]) -> Answer:
+    """Return the answer for an error, which may have ended the call `unfinished`."""
+    files = [frame.filename for frame in extract_tb(error.__traceback__) if frame.filename in teller.edited.values()]
+    said, line, steps = _explained(error, (files or [*teller.edited.values()])[-1])  # type: ignore[arg-type]
+    answer = Answer("✗", [f"Your edit of `{', '.join(teller.edited)}` causes an error."], steps)
+    if not (files or line):
+        frames = [*walk_tb(error.__traceback__)]
+        function, line = _last_line(teller, frames)
+        if not function:
+            function, line = _last_line(teller, rejected_return(error, unfinished))
+        cells = [linecache.getline(at.f_code.co_filename, row) for at, row in frames if at.f_globals is teller.names]
+        line = line or "".join(cells[-1:]).strip()
+        if function not in teller.edited:
+            place = f"`{function}`, which" if function else "code that"
+            answer.verdict.append(f"The error arose later, in {place} you haven't edited.")
+            run = vars(error).get("_trace") or run_so_far(error)[0]
+            if teller.differences(run, unfinished.keywords):
+                teller.show(answer, run, unfinished.keywords, SO_FAR)
+    answer.error = "\n".join(filter(None, (line, said)))
+    return answer
+
+
+def _last_line(teller: Teller, frames: Iterable[tuple[FrameType, int]]) -> tuple[str, str]:
+    """Return the innermost function of a protocol or a cell, and its line, unless it is waiting for a runtime."""
+    for frame, number in reversed([*frames]):
+        module, code = frame.f_globals.get("__name__", ""), frame.f_code
+        if module.startswith(("distlib.runtimes.explorer", "distlib.runtimes.simulator", "distlib.analysis")):
+            break
+        if (frame.f_globals is teller.names or PROTOCOLS.match(module)) and code.co_name != "<module>":
+            prefix = f"Line {number}: " if code.co_filename in teller.edited.values() else ""
+            line = linecache.getline(code.co_filename, number or code.co_firstlineno).strip()
+            return code.co_qualname.partition("<")[0].rstrip("."), prefix + line
+    return "", ""
