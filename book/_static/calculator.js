@@ -16,7 +16,7 @@
   const chart = form.querySelector("table");
   const majority = (replicas) => Math.floor(replicas / 2) + 1;
   const say = (key, ...values) => words[key].replace(/\{(\d)\}/g, (_, index) => values[index]);
-  const rounded = (number) => number.toLocaleString("en", { maximumSignificantDigits: 3 });
+  const rounded = (number) => number.toLocaleString("en", { maximumSignificantDigits: 3, useGrouping: false }); // as the fields accept it
 
   /* Show a message beside a field. An error also withholds the answers that depend on the field. */
   const note = (name, message) => (document.getElementById(`calculator-${name}-note`).textContent = message);
@@ -28,7 +28,7 @@
 
   /* Return the numbers in a field, without their unit, or null. "99,9" might be one number or two, so it is refused. */
   const numbers = (name, unit = "") => {
-    const text = fields[name].value.replace(/[，、]/g, ", ").replace(FULL_WIDTH, (letter) => letter.normalize("NFKC")).toLowerCase().trim();
+    const text = fields[name].value.replace(/[，、]/g, ", ").replace(/[。｡]/g, ".").replace(FULL_WIDTH, (letter) => letter.normalize("NFKC")).toLowerCase().trim();
     const plain = text.replaceAll(unit, "");
     if (/\d,\d/.test(text) && !/^[\d.]+(,[\d.]+){2,}$/.test(plain)) return refuse(name, "comma");
     const parts = plain.split(/[\s,;]+/).filter(Boolean);
@@ -36,8 +36,7 @@
     return wrong ? refuse(name, "number", wrong) : parts.map(Number);
   };
   const whole = (name, most, ifEmpty) => {
-    const [value = ifEmpty, ...more] = numbers(name) ?? [];
-    if (fields[name].hasAttribute("aria-invalid")) return null;
+    const [value = ifEmpty, ...more] = numbers(name) ?? [NaN];
     return Number.isInteger(value) && value >= 1 && value <= most && !more.length ? value : refuse(name, "whole", most);
   };
   /* Return a field's numbers, of which there must be at least one. */
@@ -121,6 +120,13 @@
     return results;
   };
 
+  /* Say which round trips a chart of up to `largest` replicas gives those that the reader hasn't listed. */
+  const unlistedTrips = (largest) => {
+    const trips = numbers("trips", MILLISECONDS);
+    const added = fit(trips, largest - 1).slice(trips.length);
+    return new Set(trips).size > 1 && added.length ? say("unlisted", trips.length + 2, added.map((trip) => `${trip} ms`).join(", ")) : "";
+  };
+
   const calculate = () => {
     for (const field of form.querySelectorAll("input[aria-describedby]")) {
       field.removeAttribute("aria-invalid");
@@ -140,7 +146,7 @@
     const sizes = Array.from({ length: CHART_ROWS }, (_, index) => largest - CHART_ROWS + 1 + index);
     const rows = sizes.filter((size) => quorumOf(size) <= size).map((size) => predict(size, quorumOf(size), failures, times));
     const chosen = Object.assign(rows.find((row) => row.replicas === replicas), { isChosen: true });
-    book.drawReplicas(chart, say("chart", say(isTyped ? "with-quorum" : "with-majority", quorum)), rows);
+    book.drawReplicas(chart, say("chart", say(isTyped ? "with-quorum" : "with-majority", quorum), times ? unlistedTrips(largest) : ""), rows);
 
     const { tooFew, downtime, median, p99 } = chosen;
     if (failures) show("probability", nearlyOne(tooFew), say("enough", quorum, replicas));

@@ -27,6 +27,7 @@ FILL = """(values) => {
     ...texts("output", (one) => [...one.children].map((part) => part.textContent).join(" ")),
     notes: [...form.querySelectorAll("input:not([aria-invalid]) + small")].map((one) => one.textContent).join(""),
     chart: [...form.querySelectorAll("tbody tr")].map((row) => [...row.cells].map((cell) => cell.textContent)),
+    caption: form.querySelector("caption").textContent,
     bars: [...form.querySelectorAll("tbody tr")].map((row) =>
       [...row.querySelectorAll("i")].map((bar) => parseFloat(bar.style.width))),
     errors: texts("[aria-invalid]", (one) => one.nextElementSibling.textContent),
@@ -106,6 +107,8 @@ def test_the_three_functions_give_the_calculators_answers(calculate, leader, pro
     [
         ("replicas", "", "from 1 to 25"),
         ("replicas", "2.5", "whole number"),
+        ("replicas", "five", "whole number"),
+        ("quorum", "1,5", "whole number"),
         ("replicas", "1000000", "from 1 to 25"),
         ("quorum", "4", "from 1 to 3"),
         ("up", "0.999", "percentage"),
@@ -134,7 +137,7 @@ def test_bad_input_gets_a_message_beside_its_field_and_no_answer(calculate, fiel
 
 
 def test_numbers_read_the_same_however_people_type_them(calculate):
-    typed = {"up": " 99.9 % ", "trips": "1,30,30,60", "trips-p99": "3\uff0c45 ms; 45  80", "disk": "\uff12毫秒"}
+    typed = {"up": " 99。9 % ", "trips": "1,30,30,60", "trips-p99": "3\uff0c45 ms; 45  80", "disk": "\uff12毫秒"}
     clean = {"up": "99.9", "trips": "1, 30, 30, 60", "trips-p99": "3, 45, 45, 80", "disk": "2"}
     shown = calculate({"replicas": "5"} | typed)
     assert (shown, shown["errors"]) == (calculate({"replicas": "5"} | clean), {})
@@ -199,6 +202,17 @@ def test_each_row_of_the_chart_is_the_answer_for_that_many_replicas(calculate, t
         shown = calculate(typed | {"replicas": size, "quorum": quorums[int(size)]})
         assert downtime in shown["availability"]
         assert numbers_in(shown["latency"]) == numbers_in(latency)
+
+
+def test_the_chart_says_which_round_trips_it_gives_the_replicas_that_are_not_listed(calculate):
+    shown = calculate({"replicas": "5", "trips": "2, 35, 35, 80"})
+    assert "From replica 6 on, that gives round trips of 2 ms, 35 ms." in shown["caption"]
+    assert shown["chart"][-1] == calculate({"replicas": "7", "trips": "2, 35, 35, 80, 2, 35"})["chart"][4]
+
+
+def test_a_field_accepts_a_large_number_as_the_chart_prints_it(calculate):
+    median = calculate({"trips": "12000"})["chart"][2][2].partition(" ")[0]
+    assert calculate({"trips": median})["errors"] == {}
 
 
 def test_the_bars_are_logarithmic_for_the_downtime_and_linear_for_the_latency(calculate):
