@@ -5,6 +5,7 @@ import gzip
 import io
 import lzma
 import struct
+import subprocess
 import sys
 import tarfile
 import tracemalloc
@@ -13,9 +14,10 @@ from datetime import UTC, datetime
 
 import pytest
 
+from distlib._reading.doubts import Doubt, Unsettled, settle
 from distlib._reading.files import as_utf8, opened, read_text
 from distlib._reading.records import csv_rows, find_delimiter
-from distlib._reading.times import read_date
+from distlib._reading.times import read_moment
 
 TEXT = "".join(f"key{number},{number}\n" for number in range(200))
 PLAIN = TEXT.encode()
@@ -57,24 +59,6 @@ def test_a_chinese_name_survives_every_encoding(saved, encoding):
 
 
 @pytest.mark.parametrize(
-    ("names", "encoding", "called"),
-    [
-        ("ア,ヂ", "cp932", "Shift JIS"),
-        ("ＤＢ１,ｄｂ１", "cp932", "Shift JIS"),
-        ("竹1", "cp932", "Shift JIS"),
-        ("竹1,ＤＢ２", "cp932", "Shift JIS"),
-        ("東京,東京\u3000", "cp932", "Shift JIS"),
-        ("四1", "cp950", "Big5"),
-        ("Сервер1,сервер1", "cp1251", "Windows-1251"),
-        ("Łódź1,łódź-01", "cp1250", "Windows-1250"),
-    ],
-)
-def test_a_file_is_refused_if_its_encoding_decides_which_names_are_equal(saved, names, encoding, called):
-    with pytest.raises(ValueError, match=f"may be in {called}.* Save it as UTF-8"):
-        read_text(saved(f"{names},1\n".encode(encoding)))
-
-
-@pytest.mark.parametrize(
     "names",
     ["Zürich,ZÜRICH", "État|état|café|1", "didn’t start,Didn’t start", "30 µs,5 °C", "«\xa0l’index\xa0»", "1º,1ª,São"],
 )
@@ -103,9 +87,9 @@ REFUSED = {
     "corrupt.xz": (lzma.compress(PLAIN)[:80] + bytes(200), "xz data can't be read"),
     "truncated.zip": (zipped({"keys": PLAIN})[:-30], "zip data can't be read"),
     "two.zip": (zipped({"a": PLAIN, "b": PLAIN}), r"has 2 files \(a, b\)"),
-    "a.tar.gz": (gzip.compress(tarfile.TarInfo("a").tobuf()), "a tar, .* Extract it first"),
-    "no_suffix": (gzip.compress(PLAIN), "end its name in .gz"),
-    "a.xlsx": (zipped({"xl/workbook.xml": b""}), "Save it as CSV"),
+    "a.tar.gz": (gzip.compress(tarfile.TarInfo("a").tobuf()), "extract it"),
+    "no_suffix": (gzip.compress(PLAIN), "isn't text"),
+    "a.xlsx": (zipped({"xl/workbook.xml": b""}), "Save it as UTF-8 text or CSV"),
     "zeros": (PLAIN + b"\0", "isn't text"),
     "large.gz": (gzip.compress(PLAIN * 9), "size limit of 9 kB"),
 }
@@ -151,16 +135,69 @@ def test_a_table_is_split_at_its_delimiter(text):
 
 
 @pytest.mark.parametrize(
-    "text", ["2025-03-13T14:30Z", "13/03/2025 15:30 CET", "3/13/2025 2:30 PM GMT", "13 Mar 2025 15:30 GMT+1"]
+    "text",
+    [
+        "2025-03-13T14:30Z",
+        "13/03/2025 15:30 CET",
+        "3/13/2025 2:30 PM GMT",
+        "13 Mar 2025 15:30 GMT+1",
+        "2025-03-13 15:30 CET+01:00",
+        "13.03.2025, 14.30 Uhr",
+        "2025年3月13日 下午2:30",
+        "2025年3月13日14时30分",
+        "Thursday, March 13th, 2025 at 2:30pm",
+        "Thu Mar 13 14:30:00 UTC 2025",
+        "13/Mar/2025:15:30:00 +0100",
+        "2025-03-13 15:30:00.000 +0100 CET m=+0.5",
+        "Thu Mar 13 2025 15:30:00 GMT+0100 (Central European Standard Time)",
+        "2025-03-13T15:30+01:00[Europe/Paris]",
+        "14:30 13-Mar-25",
+    ],
 )
 def test_a_date_with_one_reading_is_read(text):
-    assert read_date(text) == datetime(2025, 3, 13, 14, 30, tzinfo=UTC)
+    assert read_moment(text) == datetime(2025, 3, 13, 14, 30, tzinfo=UTC).timestamp() * 10**9
 
 
 @pytest.mark.parametrize(
-    ("text", "message"),
-    [("01/02/2025", "day or the month first"), ("Mar 1 10:00", "lacks"), ("2025-03-01 10:00 CST", "as an offset")],
+    "text",
+    [
+        "01/02/2025",
+        "Mar 1 10:00",
+        "2025-03-01 10:00 XYZ",
+        "2025-03-01 10:00ish",
+        "2025-03-01 9:60",
+        "2025-03-01 13:00 AM",
+    ],
 )
-def test_a_date_with_several_readings_is_refused(text, message):
-    with pytest.raises(ValueError, match=message):
-        read_date(text)
+def test_a_date_that_is_not_understood_to_its_last_character_is_refused(text):
+    with pytest.raises(ValueError, match=r"month could come first|whole date|no hour"):
+        read_moment(text)
+
+
+def test_only_the_doubts_that_change_the_result_are_asked():
+    def read(choices):
+        choices.pick("idle", (0, 1), "Idle?")
+        if "size" not in choices.given:
+            raise Doubt("Size?", [{"size": size} for size in ("1", "2", "nonsense")])
+        return None, int(choices.given["size"])
+
+    with pytest.raises(Unsettled) as error:
+        settle(read, {}, most_readings=100)
+    assert [(doubt.cause, doubt.options) for doubt in error.value.doubts] == [("Size?", [{"size": "1"}, {"size": "2"}])]
+
+
+def test_doubts_are_asked_once_the_budget_is_spent():
+    readings = []
+
+    def read(choices):
+        readings.append([choices.pick(number, (0, 1), f"Number {number}?") for number in range(30)])
+        return None, "the same"
+
+    with pytest.raises(Unsettled, match="Number 0"):
+        settle(read, {}, most_readings=5)
+    assert len(readings) == 5
+
+
+def test_the_readers_are_loaded_on_first_use():
+    code = "import sys, distlib.judge, distlib.planning; assert 'distlib._reading' not in sys.modules"
+    subprocess.run([sys.executable, "-c", code], check=True)

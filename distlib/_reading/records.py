@@ -15,6 +15,11 @@ DELIMITERS: Final = "\t;|,"
 _SAMPLE_LETTERS: Final = 200_000
 _DECLARATION: Final = re.compile(r'\s*"?sep=(.)"?[,;\t ]*\n', re.IGNORECASE)
 _BETWEEN_VALUES: Final = re.compile(r"[\s,]*")
+_ABOUT: Final = re.compile(
+    r"(?i)[_@]?(meta(data)?|page|pagination|paging|links|header|info|query|filters?|params|parameters|config|settings"
+    r"|summary|stats|totals?|period|range|test|run|system|cluster|tags|servers|hosts|nodes|clients|keys)"
+)
+"""The names of the parts of a JSON document that only describe its records."""
 
 
 def find_delimiter(text: str) -> str:
@@ -78,16 +83,24 @@ def json_records(text: str, decoder: json.JSONDecoder | None = None) -> Iterator
         raise ValueError(f"line {line}: not JSON: the list is never closed")
 
 
-def arrays_of_records(document: dict[str, Any]) -> dict[str, list[Any]]:
-    """Return the arrays of objects or of arrays that a JSON object holds, by their paths.
+def records_in(document: dict[str, Any]) -> list[Any]:
+    """Return the array of records that a JSON object holds, if any, or raise a ValueError if it holds other data too.
 
-    >>> arrays_of_records({"page": 1, "data": {"events": [{"a": 1}], "errors": []}})
-    {'data.events': [{'a': 1}]}
+    >>> records_in({"page": {"size": 9}, "data": {"events": [{"a": 1}], "errors": []}})
+    [{'a': 1}]
     """
-    found: dict[str, list[Any]] = {}
+    parts = {path: part for path, part in _parts(document) if part}
+    arrays = [path for path, part in parts.items() if all(isinstance(one, dict | list | tuple) for one in part)]
+    if arrays and len(parts) > 1:
+        raise ValueError(
+            f"the JSON has data in {', '.join([*parts][:6])}. Move the records into one array, and remove the rest"
+        )
+    return [*parts[arrays[0]]] if arrays else []
+
+
+def _parts(document: dict[str, Any]) -> Iterator[tuple[str, Any]]:
+    """Yield the arrays in a JSON object, and the objects that contain no array, with their paths."""
     for name, value in document.items():
-        if isinstance(value, dict):
-            found |= {f"{name}.{path}": records for path, records in arrays_of_records(value).items()}
-        elif isinstance(value, list | tuple) and value and all(isinstance(one, dict | list | tuple) for one in value):
-            found[name] = [*value]
-    return found
+        if isinstance(value, dict | list | tuple) and not _ABOUT.fullmatch(name):
+            inner = [(f"{name}.{path}", part) for path, part in _parts(value)] if isinstance(value, dict) else []
+            yield from inner or [(name, value)]

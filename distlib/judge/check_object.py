@@ -10,7 +10,7 @@ from decimal import Decimal
 from shlex import quote
 from typing import Any, Final
 
-from distlib.judge.doubts import Choices
+from distlib._reading.doubts import Choices
 from distlib.judge.history import UNSEEN, Operation, show
 from distlib.judge.linearizability import Verdict, check_linearizable
 from distlib.judge.objects import ANYTHING, Model, by_key, exact, register

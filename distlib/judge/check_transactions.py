@@ -3,16 +3,21 @@
 from __future__ import annotations
 
 from collections.abc import Hashable, Sequence
+from dataclasses import replace
+from itertools import filterfalse
 from math import inf
-from typing import Any
+from typing import Any, Final
 
+from distlib._reading.doubts import Choices
 from distlib.judge.check_object import UNSTATED, initial_option
-from distlib.judge.doubts import Choices
 from distlib.judge.history import show
 from distlib.judge.objects import ANYTHING
 from distlib.judge.serializability import IsolationVerdict, check_serializability
 from distlib.judge.transaction import Transaction
 from distlib.node import Outcome
+
+MOST_SEARCHED: Final = 20
+"""In a history with more transactions, a doubt isn't worth a search for a serial order."""
 
 
 def check_transactions(
@@ -34,6 +39,20 @@ def check_transactions(
         return check_serializability(transactions), "None"
     key, (reader, value) = next(iter(guesses.items()))
     values = [*(value for _, value in guesses.values()), *[None] * is_nil_read]
+    question = (
+        f"{reader}: {key} is read as {show(value)} before any transaction writes that. It may have been there from "
+        f"the start ({initial_option(values)}), or not (--initial null)"
+    )
+    # If an initial value is also written, a read has two possible sources, and only a search can tell which it had.
+    guessed = {("write", key, value) for key, (_, value) in guesses.items()}
+    is_rewritten = any(step in guessed for one in transactions for step in one.operations)
+    if is_rewritten and initial is not ANYTHING and not choices.allows("initial", "any", question):
+        return check_serializability(transactions), "None"
+    if is_rewritten and len(transactions) > MOST_SEARCHED:
+        doubtful = {("read", *step[1:]) for step in guessed}
+        kept = [replace(one, operations=[*filterfalse(doubtful.__contains__, one.operations)]) for one in transactions]
+        if (verdict := check_serializability(kept)).anomalies or initial is not ANYTHING:
+            return verdict, "unknown, so the reads that may have seen it were left out"
     if len({*values}) == 1:
         verdict, start = check_serializability(transactions, value), show(value)
     else:
@@ -41,10 +60,6 @@ def check_transactions(
         writes = [("write", key, value) for key, (_, value) in guesses.items()]
         verdict = check_serializability([Transaction("the initial state", writes, None, before, before), *transactions])
         start = "the values that are read before any transaction writes them"
-    question = (
-        f"{reader}: {key} is read as {show(value)} before any transaction writes that. It may have been there from "
-        f"the start ({initial_option(values)}), or not (--initial null)"
-    )
     if verdict.anomalies or initial is ANYTHING or {*values} == {0} or choices.allows("initial", "any", question):
         return verdict, start
     return check_serializability(transactions), "None"

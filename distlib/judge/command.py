@@ -32,8 +32,8 @@ def main(arguments: Sequence[str] | None = None) -> int:
     LOGGER.addHandler(patience)
     LOGGER.setLevel(logging.INFO)
     try:
-        if picture and picture.exists() and picture.samefile(file):
-            raise ValueError("the picture would overwrite the history. Give it another name")
+        if picture and picture.is_file() and picture.stat().st_size and not _is_picture(picture):
+            raise ValueError(f"the picture would overwrite {picture}, which isn't one. Give it another name")
         judged = judge(file, **chosen)
         _say(str(judged), sys.stdout)
         if picture:
@@ -81,7 +81,7 @@ def _parser() -> argparse.ArgumentParser:
     parser.add_argument("--ignore", action="append", default=[], metavar="NAME", help="a column that plays no part")
     parser.add_argument(
         "--meaning", type=_pair, action="append", default=[], metavar="WORD=MEANING",
-        help="what a word in the file means: ok, fail, info, invoke, an operation such as read, or skip",
+        help="what a word in the file means: ok, fail, info, nil, value, invoke, an operation such as read, or skip",
     )  # fmt: skip
     parser.add_argument("--initial", type=_initial, default=argparse.SUPPRESS, help="the initial value as JSON, or any")
     parser.add_argument("--budget", type=int, default=200_000, help="how many partial linearizations to try")
@@ -98,6 +98,12 @@ def _pair(text: str) -> tuple[str, str]:
 
 def _initial(text: str) -> Any:
     return ANYTHING if text == "any" else DECODER.decode(text)
+
+
+def _is_picture(path: Path) -> bool:
+    """Return whether a file is a page or a drawing that the judge saved."""
+    content = path.read_bytes()
+    return all(mark in content for mark in (b'class="ds-figure', b" Verdict: ")) and content.count(b"<svg") == 1
 
 
 def _draw(judged: Any, picture: Path) -> None:

@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Hashable, Mapping
+from collections.abc import Callable, Collection, Hashable, Mapping
 from pathlib import Path
 from typing import Any, Final
 
+from distlib._reading.doubts import Choices, Doubt, Unsettled, settle
 from distlib._reading.files import plain_lines, read_text
 from distlib.judge import _account
 from distlib.judge.check_object import UNSTATED, check_object
-from distlib.judge.doubts import Choices, settle
 from distlib.judge.objects import ANYTHING
 from distlib.judge.reading import parse
 from distlib.judge.reading.columns import Events, read_events
@@ -28,6 +28,7 @@ from distlib.judge.recognise import (
     separate_keys,
 )
 from distlib.judge.report import Judged
+from distlib.judge.returns import refuse_dropped_results
 
 OPTIONS: Final = {
     "kind": ((*OBJECTS, "transactions"), "the type of object that the clients used"),
@@ -40,6 +41,8 @@ OPTIONS: Final = {
 }
 """The options that have a fixed set of values, each with those values and its help."""
 MEANINGS: Final = (*OUTCOMES, "invoke", "value", "nil", "skip", *NAMES)
+LETTERS_TO_TRY: Final = 20_000_000
+"""The budget for the readings of a file, each of which costs the file's length. Between 8 and 100 are tried."""
 
 
 def judge(
@@ -100,8 +103,9 @@ def judge(
     ignore : collection of str
         Columns that play no part in the verdict.
     meanings : mapping or None
-        Maps the file's own words to ``"ok"``, ``"fail"``, ``"info"``, ``"invoke"``, the name of an operation, or
-        ``"skip"`` for an operation to leave out, as in ``{"nack": "fail", "select": "read"}``.
+        Maps the file's own words to ``"ok"``, ``"fail"``, ``"info"``, ``"nil"`` for a missing key, ``"value"``,
+        ``"invoke"``, the name of an operation, or ``"skip"`` for an operation to leave out, as in
+        ``{"nack": "fail", "select": "read"}``.
 
     Returns
     -------
@@ -137,7 +141,7 @@ def judge(
         nonlocal events, text
         if events is None or text:
             events = read_events(parse(text, columns.values()), columns, ignore, choices)
-            text = text if choices.asked else ""  # Unless a column is in doubt, every reading has the same events.
+            text = text if choices.doubts else ""  # Unless a column is in doubt, every reading has the same events.
         try:
             return _check(events, frozen(initial), budget, choices)
         except ValueError as error:
@@ -145,7 +149,36 @@ def judge(
                 f"{error}\nunused columns: {', '.join(events.unused)}" if events.unused else error
             ) from None
 
-    return settle(check, options, len(text))
+    most_readings = min(100, max(8, LETTERS_TO_TRY // (len(text) + 1)))
+    try:
+        return settle(lambda choices: _strictly_and_leniently(check, choices, most_readings), options, most_readings)
+    except Unsettled as error:
+        raise ValueError(
+            "\n  ".join(["the verdict depends on how the file is read:", *str(error).split("\n")])
+        ) from None
+
+
+def _strictly_and_leniently(
+    check: Callable[[Choices], Judged], choices: Choices, most_readings: int
+) -> tuple[Judged, Hashable]:
+    """Return the verdict and its essence. If lenient answers would change that, ask the questions that matter."""
+
+    def verdict_if(strict: set[Hashable] | None) -> tuple[Judged, Hashable]:
+        choices.strict = strict
+        judged = check(choices)
+        return judged, (judged.exit_status, getattr(judged.verdict, "violated", None))
+
+    strict, essence = verdict_if(None)
+    if strict.exit_status == 0 or not choices.lenient:
+        return strict, essence
+    lenient, other = verdict_if(set())
+    if other == essence or (strict.exit_status, lenient.exit_status) == (2, 1):  # The strict search may have given up.
+        return lenient, other
+    questions = dict(choices.lenient)
+    if 1 < len(questions) < most_readings / 10:
+        questions = {key: questions[key] for key in questions if verdict_if({key})[1] != other} or questions
+    choices.doubts |= {question: Doubt(question, [{}], "guess") for question in questions.values()}
+    return strict, (essence, other)
 
 
 def _require(subject: str, values: Collection[str], allowed: Collection[str]) -> None:
@@ -179,6 +212,8 @@ def _check(events: Events, initial: Any, budget: int, choices: Choices) -> Judge
     verdict, operations, start = check_object(records, kind, initial, budget, choices)
     if verdict.conflict:
         refuse_unread_values(records, events.sources)
+    elif verdict.answer == "linearizable" and choices.strict is None and choices.given.get("returns") != "other":
+        refuse_dropped_results(records, operations, kind)
     about += f" on a {kind}" + (f" for each key ({why_keyed})" if why_keyed else "")
     about += ", with an unknown initial value." if kind == "register" and initial in (UNSTATED, ANYTHING) else "."
     account = _account.of_operations(records, operations) | {"initial state": start}

@@ -11,11 +11,11 @@ from math import inf
 from shlex import quote
 from typing import Any, Final
 
-from distlib.judge.doubts import Choices
+from distlib._reading.doubts import Choices
 from distlib.judge.history import UNSEEN, Operation, show
 from distlib.judge.objects import Model, counter, is_pair, list_append, lock, queue, register, unordered_set
 from distlib.judge.reading.operations import Record
-from distlib.judge.reading.values import Numeral, atoms, is_nested
+from distlib.judge.reading.values import Numeral, as_number, atoms, is_nested
 from distlib.judge.reading.words import ASKED_ONLY, NAMES, READS, is_transaction, requested_steps, word
 from distlib.judge.transaction import Transaction
 from distlib.node import Outcome
@@ -136,7 +136,7 @@ def fit_arguments(records: Sequence[Record], kind: str) -> None:
 
 def as_amount(value: Any) -> Any:
     """Convert a float to a Decimal, rounded so that 0.1 + 0.2 equals both 0.3 and 0.30000000000000004."""
-    return Decimal(f"{float(value):.14g}") if isinstance(value, float | Numeral) else value
+    return Decimal(f"{float(value):.14g}") if type(value) is not int and as_number(value) is not None else value
 
 
 def refuse_unread_values(records: Sequence[Record], columns: Mapping[str, str]) -> None:

@@ -2,20 +2,18 @@
 
 from __future__ import annotations
 
-from collections import Counter
-from collections.abc import Collection, Hashable, Iterable, Sequence
+from collections import defaultdict
+from collections.abc import Hashable, Sequence
 from dataclasses import replace
 from decimal import Decimal
 from math import inf
-from typing import Any, Final
+from typing import Any
 
-from distlib.judge.doubts import Choices
-from distlib.judge.history import UNSEEN, Operation
+from distlib._reading.doubts import Choices
+from distlib.judge.history import UNSEEN, Operation, show
 from distlib.judge.reading.operations import Record
+from distlib.judge.reading.words import READS, word
 from distlib.node import Outcome
-
-FEW_ADDS: Final = 3
-"""A client might get the same stale total from this many adds, although none of them is lost."""
 
 Changes = dict[int, Operation]
 """Operations whose results will be checked, by their places in the history."""
@@ -45,29 +43,36 @@ def with_returns(
     return [[changes.get(at, one) for at, one in enumerate(operations)] for changes in readings]
 
 
+def refuse_dropped_results(records: Sequence[Record], operations: Sequence[Operation], kind: str) -> None:
+    """Raise a ValueError if updates return anything unchecked, other than acknowledgements and revisions."""
+    updates: defaultdict[str, list[Record]] = defaultdict(list)
+    for record, operation in zip(records, operations, strict=True):
+        if operation.outcome is Outcome.OK and operation.result is None and record.f not in READS:
+            updates[word(record.call.get("f"))] += [record] * (record.got not in (None, "", record.asked))
+    is_checked = any(
+        one.result is not UNSEEN and (one.result is not None or one.asked[0] in READS) for one in operations
+    )
+    for dropped in filter(None, updates.values()):
+        is_constant = len({record.got for record in dropped}) == 1 and type(dropped[0].got) is int
+        are_revisions = kind == "register" and len({(record.key, record.got) for record in dropped}) == len(dropped)
+        if not (is_checked and (is_constant or are_revisions)):
+            raise ValueError(
+                f"line {dropped[0].answer_line}: the result {show(dropped[0].got)} can't be checked. "
+                "Write a status as a word and a total as a plain number or, if it plays no part, pass --returns other"
+            )
+
+
 def _totals(done: dict[int, Record], operations: Sequence[Operation], meaning: str | None) -> list[Changes]:
     """Give each add its new total, for each total that the adds may return."""
     adds = {at: record for at, record in done.items() if record.f == "add" and type(record.got) in (int, Decimal)}
     has_amounts = any(add.asked != 1 or add.call.get("value") is not None for add in adds.values())
     is_echo = has_amounts and all(add.got == add.asked and "result" not in add.answer for add in adds.values())
-    if is_echo or (not meaning and _are_acknowledgements(adds.values(), done.values())):
+    if is_echo:
         return []
     return [
         {at: replace(operations[at], result=add.got + add.asked * (total == "old")) for at, add in adds.items()}
         for total in ([meaning] if meaning else ["new", "old"])
     ]
-
-
-def _are_acknowledgements(adds: Collection[Record], done: Iterable[Record]) -> bool:
-    """Return whether the adds only ever return 0, 1 or their amounts, and a read checks many of one client's adds.
-
-    A counter that loses every add returns the same numbers, so only a later read can rule that out.
-    """
-    if {add.got for add in adds} not in ({0}, {1}) and any(add.got != add.asked for add in adds):
-        return False
-    last_read = {record.key: record.invoked for record in done if record.f == "read" and record.got is not None}
-    checked = Counter((add.process, add.key) for add in adds if (add.completed or inf) < last_read.get(add.key, -inf))
-    return max(checked.values(), default=0) > FEW_ADDS
 
 
 def _counts(records: Sequence[Record], operations: Sequence[Operation], meaning: str | None) -> Changes:

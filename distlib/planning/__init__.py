@@ -4,8 +4,9 @@ Describe the system once as a `Deployment`, and then ask it about availability, 
 capacity and placement. Each model has a module of its own, whose docstring gives the formula and its source.
 """
 
-from distlib.planning._loading import Report, load_deployment
-from distlib.planning._outages.result import replay_outages
+from typing import TYPE_CHECKING, Any
+
+from distlib._lazy import _import_lazily
 from distlib.planning.availability import HOURS_PER_YEAR, Downtime, Failures
 from distlib.planning.capacity import Strategy, optimal_strategy
 from distlib.planning.deployment import Deployment, Operation
@@ -15,6 +16,10 @@ from distlib.planning.queueing import queueing_delay
 from distlib.planning.quorums import LOST, MET, Members, Quorum, at_least, majority
 from distlib.planning.repair import RepairChain
 from distlib.planning.staleness import LEVELS, miss_probability
+
+if TYPE_CHECKING:
+    from distlib.planning._loading import Report, load_deployment
+    from distlib.planning._outages.result import replay_outages
 
 __all__ = [
     "Deployment",
@@ -46,3 +51,14 @@ __all__ = [
     "load_deployment",
     "Report",
 ]
+
+_LATER = {"Report": "_loading", "load_deployment": "_loading", "replay_outages": "_outages.result"}
+
+
+def __getattr__(name: str) -> Any:
+    """Import the readers of files on first use, because most chapters need none."""
+    return _import_lazily(__name__, _LATER, name)
+
+
+def __dir__() -> list[str]:
+    return sorted({*globals(), *_LATER})

@@ -5,7 +5,7 @@ from __future__ import annotations
 import unicodedata
 from pathlib import Path
 
-from distlib._reading.times import SECONDS
+from distlib._time_units import SECONDS
 from distlib.planning import _doubts, _places, _rates, _round_trips, _toml, _units
 from distlib.planning._doubts import Withheld
 from distlib.planning._files import InputError, shortened, suggestion

@@ -6,8 +6,6 @@ from collections.abc import Iterable
 from difflib import get_close_matches
 from pathlib import Path
 
-from distlib._reading import files
-
 MAX_BYTES = 500_000
 """The size limit of an input file."""
 
@@ -26,6 +24,8 @@ class InputError(ValueError):
 
 def read_text(path: Path, max_bytes: int = MAX_BYTES) -> str:
     """Return the text of a file, or raise an InputError that says why it can't be read."""
+    from distlib._reading import files  # The models import this module too, and read no files.
+
     try:
         return files.read_text(path, max_bytes)
     except OSError as error:

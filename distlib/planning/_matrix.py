@@ -15,7 +15,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from distlib._reading.records import DELIMITERS, csv_rows, find_delimiter
-from distlib._reading.times import SECONDS
+from distlib._time_units import SECONDS
 from distlib.planning import _places, _units
 from distlib.planning._files import InputError, read_text, shortened
 

@@ -7,7 +7,7 @@ import re
 import unicodedata
 from itertools import pairwise
 
-from distlib._reading.times import SECONDS
+from distlib._time_units import SECONDS
 from distlib.planning._files import shortened
 
 _QUANTITY = re.compile(r"([+-]?[.,]?\d(?:[\d.,]|[ '’](?=\d{3}))*(?:[eE][+-]?\d+)?) ?(\D*)", re.ASCII)

@@ -85,7 +85,7 @@ REFUSED = {
     "an array of integers": (struct.pack("<198q", *sorted(KEYS)[:198]), None, "the file is binary"),
     "a null byte": (PLAIN + b"\0\n", None, "line 201 contains a null byte"),
     "a partial record": (ORACLE[:-1], None, "ends in the middle of a 24-byte record"),
-    "a Git LFS pointer": (b"version https://git-lfs.github.com/spec/v1\n", None, "git lfs pull"),
+    "JSON on one line": (b'["a", "b", "a"]', None, "each request on its own line"),
     "a long line": (b"a\n" + b"b" * (2**20 + 1), None, "line 2 is longer than the limit of 1 MiB"),
 }
 

@@ -1,6 +1,6 @@
 """Read a history as far as its operations, without checking them."""
 
-from distlib.judge.doubts import Choices
+from distlib._reading.doubts import Choices
 from distlib.judge.reading import parse
 from distlib.judge.reading.columns import read_events
 from distlib.judge.reading.operations import read_operations

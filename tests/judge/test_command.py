@@ -82,9 +82,16 @@ def test_a_long_check_reports_its_progress(
     assert "850 of 2,500 operations linearized" in capsys.readouterr().err
 
 
-@pytest.mark.parametrize(("history", "picture"), [("a.svg", "a.svg"), ("a.csv", "b.csv")])
-def test_the_picture_never_overwrites_a_history(tmp_path: Path, history: str, picture: str) -> None:
+@pytest.mark.parametrize(("history", "picture"), [("a.svg", "a.svg"), ("a.csv", "notes.html")])
+def test_the_picture_never_overwrites_another_file(tmp_path: Path, history: str, picture: str) -> None:
     for name in history, picture:
         (tmp_path / name).write_text(BAD, encoding="utf-8")
     main([str(tmp_path / history), "--picture", str(tmp_path / picture)])
     assert (tmp_path / picture).read_text(encoding="utf-8") == BAD
+
+
+@pytest.mark.parametrize("name", ["conflict.html", "conflict.svg"])
+def test_the_picture_replaces_an_earlier_one(file: Path, name: str) -> None:
+    for text, status in (GOOD, 0), (BAD, 1):
+        file.write_text(text, encoding="utf-8")
+        assert main([str(file), "--picture", str(file.parent / name)]) == status

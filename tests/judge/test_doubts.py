@@ -90,7 +90,7 @@ CLEAR = {
     "a first read of (empty)": (spans("value", "read,(empty)", "write,90"), 0),
     "old values": (results("put,10,null", "put,20,10", "put,30,20", "get,,30"), 0),
     "revisions that resemble values": (results("put,1,2", "put,2,3", "put,3,4", "get,,3"), 0),
-    "one row for each write": (results("put,1,1", "put,2,1", "put,3,1", "delete,,1", "delete,,1"), 0),
+    "one row for each write": (results("put,1,1", "put,2,1", "put,3,1", "delete,,1", "delete,,1", "get,,nil"), 0),
     "a cas of decimals in two columns": (spans("expected,value", "write,,1.5", "cas,1.5,2.5", "read,,2.5"), 0),
     "clients take turns without times": (events("a,write,1", "b,read,1", "a,write,2", "b,read,1"), 1),
     "transactions that start at 0": (transactions("[:r :x 0] [:r :y 0]", "[:w :x 1]"), 0),
@@ -98,9 +98,7 @@ CLEAR = {
     "a value that comes too late to be initial": (transactions("[:w :x 2]", "[:r :x 3]"), 1),
     "new totals": (results("add,5,5", "add,3,8", "read,,8"), 0),
     "old totals": (results("add,5,0", "add,3,5", "read,,8"), 0),
-    "one row for each add": (results(*["add,1,1"] * 8, "read,,8"), 0),
     "one row for each add, and one is lost": (results(*["add,1,1"] * 8, "read,,7"), 1),
-    "adds repeat their amounts": (results(*["add,5,5", "add,3,3"] * 4, "read,,32"), 0),
     "adds return status codes": (results("add,5,200", "add,3,200", "read,8,200"), 0),
     "one add for each counter": (spans("key,result", *(f"incr,{key},1" for key in "pqrstuvw")), 0),
     "increments": (spans("result", "incr,1", "incr,2", "read,1"), 1),
@@ -137,6 +135,24 @@ CLEAR = {
     "a time in the prefix": ("\n".join(f"10:00:0{n} INFO client=a op=put value={n} took=5ms" for n in range(3)), 0),
     "other messages": (lines('{"client": "%s", "op": "%s", "value": %d, "ts": %d, "took": 0}', '{"msg": "up"}'), 1),
     "a nested client": (lines('{"a": {"client.id": "%s", "op": "%s", "value": %d, "start": %d, "took": 0}}'), 1),
+    "a key is missing": (spans("value,err", "put,x,OK", "get,,ErrNoKey"), 1),
+    "an unknown word for no error": (spans("value,error", "put,1,aucune", "put,2,aucune", "get,1,aucune"), 1),
+    "R's NA": (spans("value,error", "write,1,NA", "write,2,NA", "write,3,timeout", "read,1,NA"), 1),
+    "an unknown error that writes have too": (spans("value,error", "put,1,", "put,2,zebra", "get,,zebra", "get,1,"), 0),
+    "an error with an address": (
+        spans("value,error", "put,1,", "get,,dial tcp 10.0.0.1:2379: i/o timeout", "get,1,"),
+        0,
+    ),
+    "redis-cli's numbers": (spans("result", "incr,(integer) 1", "incr,(integer) 2", "get,(integer) 1"), 1),
+    "a value of the same series": (spans("value", "write,v1", "read,v9"), 1),
+    "a column that repeats the result": (spans("value,found", "get,,false", "put,1,", "get,1,true", "get,,false"), 1),
+    "an offset after a zone": (
+        times(
+            "start,end", *(f"{t},{t}" for t in ("2025-03-03 09:00Z", "2025-03-03 09:10Z", "2025-03-03 10:05 CET+01:00"))
+        ),
+        0,
+    ),
+    "Knossos's analysis": (WRITES + "INFO jepsen.core - Analyzing\n0 :invoke :write 1\n0 :invoke :write 2", 0),
     "a JSON document": ('{"history": [{"client": 1, "type": "put", "value": 1, "start": 0, "end": 1}]}', 0),
 }
 
@@ -200,7 +216,7 @@ IN_DOUBT = {
     "a note of a timeout": (
         spans("value,note", "write,1,", "write,2,timed out", "read,1,"),
         3,
-        {"--meaning 'timed out=info'": 0, "--meaning 'timed out=ok'": 1},
+        {"--column error=note": 0, "--ignore note": 1},
     ),
     "a deleted key's number": (
         spans("value", "put,5", "delete,", "get,-1"),
@@ -213,6 +229,36 @@ IN_DOUBT = {
         {"--initial any": 0, "--initial null": 1},
     ),
     "a transaction": (spans("txn,value", "write,1,1", "read,1,1"), 2, {"--ignore txn": 0}),
+    "a read's unknown error": (
+        spans("value,error", "put,1,", "get,1,", "get,,zebra error"),
+        4,
+        {"--meaning 'zebra error=nil'": 1, "--meaning 'zebra error=info'": 0},
+    ),
+    "a known word in an unknown status": (
+        spans("value,status", "put,1,ok", "put,2,ok after timeout", "get,1,ok"),
+        3,
+        {"--meaning 'ok after timeout=ok'": 1, "--meaning 'ok after timeout=info'": 0},
+    ),
+    "a symbol for a status": (spans("value,status", "put,1,ok", "put,2,✗", "get,2,ok"), 3, {"--meaning '✗=fail'": 1}),
+    "only reads say false": (
+        spans("value,ok", "put,1,true", "get,1,true", "get,,false"),
+        4,
+        {"--meaning false=nil": 1},
+    ),
+    "a read of an unknown word": (spans("value", "put,1", "get,zebra"), 3, {"--meaning zebra=value": 1}),
+    "an unknown column of outcomes": (
+        spans("value,lage", "put,1,gut", "put,2,schlecht", "get,2,gut"),
+        2,
+        {"--ignore lage": 0, "--column status=lage --meaning gut=ok --meaning schlecht=fail": 1},
+    ),
+    "an unknown part of a key": (
+        spans("shelf,key,value", "write,p,x,1", "write,q,x,2", "read,p,x,1"),
+        2,
+        {"--column key=shelf+key": 0, "--ignore shelf": 1},
+    ),
+    "unchecked replies": (spans("result", "incr,(int) 1", "incr,(int) 1"), 2, {"--returns other": 0}),
+    "the lengths of a list": (results("append,7,1", "append,8,3", "read,,[7 8]"), 2, {"--returns other": 0}),
+    "one row for each add": (results(*["add,1,1"] * 8, "read,,8"), 2, {"--returns other": 0}),
     "a word": (results("write,1,ok", "write,2,nack", "read,,2"), 3, {"--meaning nack=ok": 0, "--meaning nack=fail": 1}),
     "an error": (
         results("write,1,ok", "write,2,connection reset", "read,,2"),
@@ -328,6 +374,25 @@ def test_a_duration_in_another_unit_than_its_unix_time_must_name_that_unit(run, 
 
 def test_times_whose_points_may_separate_thousands_are_refused(run):
     assert "has two readings" in run(times("start,end", "996,997", "998,999", "1.001,1.002"))[1]
+
+
+def test_unix_times_in_two_units_in_one_column_are_refused(run):
+    cells = "1700000001,1700000002", "1700000003000,1700000004000", "1700000005,1700000006"
+    assert "one unit and origin" in run(times("start,end", *cells))[1]
+
+
+def test_other_data_beside_the_array_of_events_is_refused(run):
+    event = '{"client": 1, "op": "put", "value": 1, "start": 0, "end": 1}'
+    assert "has data in done, pending" in run(f'{{"done": [{event}], "pending": {{"2": {event}}}}}')[1]
+
+
+def test_a_value_that_is_written_later_is_not_taken_for_the_initial_one(run):
+    assert "--initial 5" in run(transactions("[:r :x 5]", "[:w :x 5]", *(f"[:w :y {n}]" for n in range(30))))[1]
+
+
+def test_numbered_operations_can_be_named(run):
+    history = spans("value", "1,7", "1,8", "0,7")
+    assert run(history, "--meaning 0=read --meaning 1=write") == (1, "")
 
 
 def test_an_empty_cell_between_spaces_is_refused_because_it_shifts_the_others(run):

@@ -132,7 +132,7 @@ def test_the_ties_option_orders_events_with_equal_timestamps() -> None:
     [
         ("2024-02-30 10:00", "line 3: a time must be a number or a date, but '2024-02-30 10:00'"),
         ("2024-02-03 10:00", "times must have the same format, got 2024-02-03 10:00 after 1"),
-        ('"1,234"', "the time 1,234 has two readings"),
+        ("2024-02-03 10:00 CST", "CST is the name of several time zones"),
     ],
 )
 def test_an_ambiguous_timestamp_is_rejected(start: str, message: str) -> None:

@@ -568,7 +568,7 @@ def test_a_matrix_of_bare_numbers_needs_a_unit(command: Command) -> None:
         (WITH_MATRIX, MATRIX + "".join(f"p{index},1,1,1\n" for index in range(98)), "limit of 100 places"),
         (VERSION_1 + "#" * 500_000, "", "size limit of 500 kB"),
         ("replicas = " + "[" * 5000, "", "nested too deeply"),
-        (WITH_MATRIX, b"PK\x03\x04\x14\x00", "workbook"),
+        (WITH_MATRIX, b"PK\x03\x04\x14\x00", "Save it as UTF-8 text or CSV"),
         (WITH_MATRIX, MATRIX + "\0", "Save it as UTF-8"),
     ],
     ids=["replicas", "clients", "places", "bytes", "nesting", "workbook", "binary"],

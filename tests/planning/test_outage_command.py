@@ -59,8 +59,8 @@ def test_an_offered_setting_can_be_pasted_into_the_deployment_file(command, down
 @pytest.mark.parametrize(
     ("rows", "expected"),
     [
-        ("db1.example.org cache2.example.org,2025-02-03,2025-02-04", [0, 1440]),
-        ("db1,2025-01-10,\ndb1,2025-01-20,2025-01-21\ndb2,2025-02-03,2025-02-04", [1440, 0]),
+        ("db1.example.org cache2.example.org,2025-02-03T09,2025-02-04T09", [0, 1440]),
+        ("db1,2025-01-10T09,\ndb1,2025-01-20T09,2025-01-21T09\ndb2,2025-02-03T09,2025-02-04T09", [1440, 0]),
     ],
     ids=["names", "empty_end"],
 )

@@ -7,7 +7,7 @@ from itertools import repeat
 import numpy as np
 import pytest
 
-from distlib.planning._outages import sources
+from distlib.planning._outages import names, sources
 from tests.planning.outage_lists import PLAIN, YEAR, report
 
 ROWS = [("a", 100, 200), ("b", 104, 110), ("c", 150, 152)]
@@ -55,7 +55,7 @@ def test_numbers_that_could_be_a_spreadsheets_days_need_a_unit():
 
 
 def test_ambiguous_dates_need_a_format():
-    rows, period = [(name, "1/2/2025", "2/2/2025") for name in "ab"], YEAR
+    rows, period = [(name, "1/2/2025 9:00", "2/2/2025 9:00") for name in "ab"], YEAR
     with pytest.raises(ValueError, match=r"(?s)Row 1.*date_format = "):
         report(rows, period)
     assert report(rows, period, date_format="%d/%m/%Y")["minutes"] == 1440
@@ -157,11 +157,14 @@ def test_a_row_with_several_servers_is_an_outage_of_each(saved, text, columns):
 
 
 def test_a_date_format_comes_before_hours(saved):
-    assert saved("db1,250203,250212\ndb2,250210,250211", date_format="%y%m%d")["minutes"] == 1440
+    assert (
+        saved("db1,250203,250212\ndb2,250210,250211", date_format="%y%m%d", columns={"last_day": "excluded"})["minutes"]
+        == 1440
+    )
 
 
 def test_rows_outside_the_period_are_counted(saved):
-    assert saved(PLAIN + "db3,2052-05-01,2052-05-02")["rows outside the period"] == "1, such as row 3"
+    assert saved(PLAIN + "db3,2052-05-01 09:00,2052-05-02 09:00")["rows outside the period"] == "1, such as row 3"
 
 
 @pytest.mark.parametrize(
@@ -169,13 +172,19 @@ def test_rows_outside_the_period_are_counted(saved):
     [
         ("host,node,start,end\n" + PLAIN.replace("db", "a,db"), None, "server could be in any of the columns"),
         ("host,start,duration\ndb1,2025-02-03,8", None, "Row 2.*duration '8'.*unit"),
-        ("host,start,duration\ndb1,2025-02-03,1M 2d", None, "Row 2.*minutes or months"),
+        ("host,start,duration\ndb1,2025-02-03,1M 2d", None, "Row 2.*read the duration"),
         ("server,start,end,note\n" + PLAIN.replace("\n", ',"disk\n', 1), None, "Row 2 opens a quote"),
         ("server,start,end,note\n" + PLAIN.replace("\n", ',"disk\n'), None, "Row 2 opens a quote"),
         ("server,start,end,at,until\ndb1,2025-02-03,2025-02-04,09:00,17:00", None, "which time of day"),
-        ("db1,2025-02-03,2025-02-03", None, "zero hours"),
+        ("db1,2025-02-03 09:00,2025-02-03 09:00", None, "zero hours"),
         (SPLIT, None, "No heading says which column is the end"),
         ("host,cause,start,end\ndb3,disk,2025-05-01,2025-05-02\n" + PLAIN, None, "Row 3 has no cell for the end"),
+        (PLAIN.replace("db1", '"Rack 2 (web1, db1)"'), None, "may be several servers"),
+        (PLAIN.replace("09:00", "09:00 or so"), None, "Can't read the time"),
+        ("host,date,time,minutes\ndb1,2025-02-03,morning,80", None, "unless it is 'morning'. Write each start"),
+        ("host,date,minutes\na,2025-03-01,30\nb,2025-03-01,40", None, "may not overlap. Write each start"),
+        ("host,start,hours\na,2025-03-01 09:00,4\nb,2025-03-01 10:00,1\nmail,,7", None, "Row 4.*time is missing"),
+        (json.dumps({"open": {"db3": "2025-02-03"}, "past": [{"host": "db1"}]}), None, "has data in open, past"),
         (PLAIN.replace("db1", "all"), None, "several servers"),
         (PLAIN.replace("2025", "2024"), None, "Every row is outside"),
         (SLURM, MONITORS, "'Monitor' fits 0 columns.*2 'NodeName'"),
@@ -194,7 +203,7 @@ def test_a_file_that_would_take_a_guess_is_refused_with_the_cause(saved, text, c
         (("b", 5), "a server, a start and an end"),
         (("b", "2025-02-30", "2025-03-01"), "read the time '2025-02-30'"),
         (("b", np.nan, 5), "time is missing"),
-        (("b", "1.74E+09", "1.74E+09"), "a full Unix time"),
+        (("b", "1.74E+09", "1.74E+09"), "has rounded the time"),
     ],
 )
 def test_a_row_that_makes_no_sense_is_named(row, reason):
@@ -279,7 +288,7 @@ def test_a_data_frame_reads_like_a_list():
 INTERVALS = (
     "host,start,end,state\n"
     + PLAIN.replace("\n", ",DOWN\n")
-    + "db1,2025-02-03 17:00,2026-01-01,UP\ndb3,2025-02-01,2025-02-05,Paused\n"
+    + "db1,2025-02-03 17:00,2026-01-01 00:00,UP\ndb3,2025-02-01 00:00,2025-02-05 00:00,Paused\n"
 )
 MORE_EVENTS = "Up,db1,2025-02-03 17:00:00,OK,1h,60\nPaused,db3,2025-02-03 08:00:00,,9h,540\n"
 
@@ -384,7 +393,7 @@ def test_a_decimal_comma_reads_like_a_point(tmp_path, text):
         ("// exported\n" + json.dumps(RECORDS), None, "No heading"),
         (PLAIN + "db3 was down on 3 February", None, "Row 3.*It needs a server"),
         (json.dumps(RECORDS)[:-5], None, "line 1: not JSON"),
-        (json.dumps({"incidents": RECORDS, "maintenance": RECORDS}), None, "several arrays.*incidents, maintenance"),
+        (json.dumps({"incidents": RECORDS, "maintenance": RECORDS}), None, "has data in incidents, maintenance"),
         (json.dumps([*RECORDS, 5]), None, "Row 3 is 5"),
         (PLAIN, {"sever": 1, "start": 2, "end": 3}, "unknown key 'sever'. Did you mean 'server'"),
         (PLAIN, {"unit": "fortnights"}, "'unit' in `columns` must be"),
@@ -394,6 +403,16 @@ def test_a_decimal_comma_reads_like_a_point(tmp_path, text):
 def test_a_mistake_in_a_file_or_a_setting_is_named(saved, text, columns, cause):
     with pytest.raises(ValueError, match=cause):
         saved(text, columns=columns)
+
+
+def test_ranges_are_refused_before_they_fill_the_memory(monkeypatch):
+    monkeypatch.setattr(names, "MAX_ROWS", 1000)
+    with pytest.raises(ValueError, match="add over 1,000 outages"):
+        report([(f"rack{number}n[1-999]", 1, 2) for number in range(2000)])
+
+
+def test_titles_and_totals_are_counted(saved):
+    assert saved(f"Outages\nhost,start,end\n{PLAIN}Total,,")["titles, notes and totals"] == "2 left out, such as row 5"
 
 
 def test_records_with_fields_of_their_own_are_refused_before_they_fill_the_memory():

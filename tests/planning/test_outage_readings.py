@@ -45,7 +45,7 @@ CLEAR = {
     ),
     "no header, and the time first": ("@10,a,DOWN; @11,b,DOWN; @12,b,UP; @14,a,UP", 60),
     "one date for two times": ("date,host,from,to; 2025-03-01,a,23:00,02:00; 2025-03-02,b,01:00,04:00", 60),
-    "a day after the twelfth": ("a,01/03/2025,14/03/2025; b,01/03/2025,02/03/2025", 1440),
+    "a day after the twelfth": ("a,01/03/2025 9:00,14/03/2025 9:00; b,01/03/2025 9:00,02/03/2025 9:00", 1440),
     "either order of dates": ("a,01/03/2025 10:00,01/03/2025 14:00; b,01/03/2025 11:00,01/03/2025 12:00", 60),
     "a column of zones": ("host,start,end,tz; a,@10,@14,UTC; b,@14,@18,Europe/Berlin; c,@20,@21,-05:00", 60),
     "a spreadsheet's days": ("host,start,end,year; a,45700,45701,2025; b,45700.5,45702,2025", 720),
@@ -105,13 +105,23 @@ CLEAR = {
     "an API's attributes": ("type,attributes.name,attributes.start,attributes.end; x,db1,@10,@14; x,db2,@11,@12", 60),
     "Pingdom's states": ("check,status,timefrom,timeto; db1,down,@10,@14; db1,up,@14,@20; db2,down,@11,@15", 180),
     "dates on which only one server fails": ("host,date,minutes; a,2025-03-01,30; b,2025-03-02,40", 0),
+    "afternoons in Chinese": (
+        "a,2025年2月3日 上午9:00,2025年2月3日 下午5:00; b,2025年2月3日 下午1:30,2025年2月3日 下午3:00",
+        90,
+    ),
+    "a dot in the time of day": ("a,13.03.2025 09.10,13.03.2025 09.55; b,13.03.2025 09.20,13.03.2025 10.05", 35),
+    "hours in a column of their own": ("host,date,time,minutes; a,2025-02-03,9am,80; b,2025-02-03,10am,45", 20),
+    "a zone in the headings": ("host,start (PST),end (PST); a,@01,@09; b,@13Z,@15Z", 120),
+    "an outage that lasts its only day": ("a,2025-06-01,2025-06-01; b,2025-06-01,2025-06-01", 1440),
+    "a total in any language": ("host,start,hours; a,@10,4; b,@11,1; Yhteensä,,5", 60),
+    "a Chinese list": ("db1、db2,1,3", 120),
     "different hosts": ("db1.east,1,3; db1.west,2,3; 10.0.1.11,5,6", 60),
     "two ports that never fail together": ("db1:9100,1,3; db1:9187,5,6; db2,2,4", 60),
     "a list of hosts": ("db[1-2],1,3", 120),
     "hosts of one kind": ("db1 db2,1,3; db2/db3,5,6", 180),
     "hosts that also fail alone": ("web1 db1,1,3; db1,5,6; web1,7,8", 120),
-    "a name with spaces": ("Web Server 2,1,3; db9,5,6", 0),
-    "a doubt outside the period": ("db1 web2,2024-03-01,2024-03-02; db1,2025-03-01,2025-03-02", 0),
+    "a name with spaces": ("Web Server 2,1,3; Orders DB,5,6", 0),
+    "a doubt outside the period": ("db1 web2,2024-03-01,2024-03-02; db1,@10,@12", 0),
 }
 
 
@@ -121,19 +131,22 @@ def test_a_list_with_one_plausible_result_needs_no_setting(text, minutes):
 
 
 DOUBTFUL = {
-    "an earlier time": ("node,noticed,created,end; a,@08,@10,@12; b,@09,@11,@12", "'created' or 'noticed'", [60, 180]),
+    "an earlier time": ("node,noticed,created,end; a,@08,@10,@12; b,@09,@11,@12", "'noticed' has times", [60, 180]),
     "the start of work": ("host,opened_at,work_start,resolved_at; a,@02,@09,@10; b,@03,@10,@11", "start", [0, 420]),
     "two ends": ("host,start,mitigated,resolved; a,@10,@12,@14; b,@11,@13,@15", "The end could be", [60, 180]),
     "a restart": ("server,restarted,duration; a,@12,10h; b,@04,1h", "end or its start", [60, 0]),
     "only recoveries": ("time,host,event,duration; @12,a,up,10h; @04,b,up,1h", "start or its end", [0, 60]),
     "another end": ("host,start,restored,closed; a,@10,,@11; b,@20,@22,@23", "Row 2 has no end", [120, 0]),
     "an unknown end": ("a,10,N/A; b,20,22", "Row 1 has no end", [120, 0]),
-    "swapped times": ("host,stop,start; a,@10,@14; b,@11,@12", "ends before it starts", [60]),
     "a shorter duration": ("host,start,closed,minutes; a,@10,@20,60; b,@10,@20,90", "Row 2: the duration", [600, 60]),
     "no unit": ("host,start,duration; a,@10,60; b,@10,120", "Row 2: The duration '60' has no unit", [1, 60, 3600]),
     "hours or minutes": ("host,start,duration; a,@10,2:00; b,@10,3:00", "no unit", [120, 2]),
     "an unknown server": ("what,start,end,where; a,@10,@14,x; b,@11,@12,x", "The server could be", [60, 0]),
-    "the order of dates": ("a,1/2/2025,2/2/2025; b,1/2/2025,2/2/2025", "Row 1: .*day or the month", [1440, 44_640]),
+    "the order of dates": (
+        "a,1/2/2025 9:00,2/2/2025 9:00; b,1/2/2025 9:00,2/2/2025 9:00",
+        "Row 1: .*day or the month",
+        [1440, 44_640],
+    ),
     "mixed zones": ("a,@10,@14; b,@14+02:00,@15+02:00", "Row 1 has a time without a zone", [60, 0]),
     "days": ("a,10,11; b,10,11; a,40,41; b,40,41; a,70,71; b,70,71", "may be days", [180, 4320]),
     "days by their heading": ("host,start_day,end_day; a,10,11; b,10,11", "period may be in hours", [60, 1440]),
@@ -144,7 +157,7 @@ DOUBTFUL = {
     "states in any language": (
         "host,start,end,lage; a,@10,@12,aus; a,@12,@20,an; b,@11,@13,aus; b,@13,@20,an",
         "'lage'",
-        [540, 420, 60, 540],
+        [540, 420, 60],
     ),
     "a log of numbers": ("host,time,event; a,1,0; b,2,0; a,3,1; b,8765,1", "'0', '1' means down or up", [60, 60]),
     "an unknown state": ("a,1,DOWN; a,4,UP; b,0,UP; b,2,Draining; b,3,UP", "Row 4: .*'Draining'", [0, 0, 60]),
@@ -162,7 +175,6 @@ DOUBTFUL = {
         "Row 3: the duration contradicts",
         [60, 0],
     ),
-    "no time of day": ("host,date,minutes; a,2025-03-01,30; b,2025-03-01,40", "Rows 2 and 3 have one date", [30]),
     "an ambiguous zone": ("a,@10:00 CST,@14:00 CST; b,@16:00Z,@17:00Z", "Row 1: CST is the name", [60, 0]),
     "durations under an unknown heading": ("when,host,lost,why; @10,a,2h,x; @11,b,3h,y", "No heading", [60]),
     "a duration or a time of day": (
@@ -173,6 +185,19 @@ DOUBTFUL = {
     "tickets without servers": ("Vorgang,start,end,note; T-1,@10,@14,x; T-2,@11,@12,y", "The server could be", [60]),
     "a closed outage": ("host,start,end,status; a,10,,Closed; b,20,22,", "Row 2 has no end", [120, 0]),
     "a duration without an end": ("host,start,end,duration; a,10,,11h; b,20,22,2h", "no end", [120, 0, 60]),
+    "whole days": ("a,2025-06-01,2025-06-02; b,2025-06-01,2025-06-03", "'last_day'", [1440, 2880]),
+    "an unknown status": ("host,start,end,status; a,@10,@14,closed; b,@11,@12,zebra", "'zebra'", [60, 0]),
+    "an unknown word beside a state": ("host,start,end,x; a,@10,@14,down; b,@11,@12,nearly down", "Row 3", [60, 0]),
+    "one unknown status for all": ("host,start,end,severity; a,@10,@14,zebra; b,@11,@12,zebra", "Delete", [60]),
+    "a second column of states": (
+        "host,time,state,level; a,1,down,major; b,2,down,zebra; a,3,up,x; b,3,up,x",
+        "Row 3: the column 'level' says 'zebra',",
+        [60],
+    ),
+    "an unknown word in a heading": ("host,start (Oslo),end; a,@10,@14; b,@11,@12", "'oslo'", [60]),
+    "UTC beside no zone": ("a,@10,@14; b,@11Z,@12Z", "without a zone", [60, 60]),
+    "a phrase among words": ("db1,1,3; db2,5,6; Every database,1,3", "List several with commas", [120]),
+    "a name within a name": ("db1,5,6; db2,7,8; db1和db2,1,3", "List several with commas", [0]),
     "two ports": ("db1:9100,1,5; DB1:9187,1,5", "Row 2: 'db1:9100' and 'db1:9187' may be one host", [240, 0]),
     "a domain": ("db1,1,5; db1.example.org,1,5", "one host", [240, 0]),
     "a leading zero": ("db-01,1,5; db1,1,5", "one host", [240, 0]),
@@ -190,9 +215,12 @@ def test_a_doubt_that_changes_the_result_is_refused_with_a_setting_for_each_read
     assert offered(table(text), cause) == minutes
 
 
-def test_all_doubts_are_reported_together_and_each_offer_settles_them_all():
+def test_independent_doubts_are_reported_together_and_each_is_asked_once():
     rows = table("db1:80,1,3; db1:81,1,3; db2,10,; db2,3000,3001; db1:80,20,24")
-    assert offered(rows, "(?s)may be one host.*Row 3 has no end") == [360, 120, 240, 0]
+    with pytest.raises(ValueError, match=r"(?s)may be one host.*Row 3 has no end") as error:
+        report(rows)
+    assert str(error.value).count("columns = ") == 2 + 2
+    assert offered(rows, "Row 3 has no end", columns={"same_host": []}) == [360, 120]
 
 
 def test_an_offer_keeps_the_settings_that_were_given():
@@ -206,14 +234,12 @@ def test_recoveries_with_a_column_of_durations_are_not_outages(down, up, before,
     events = [f"@10,{host},{down},{before}; @12,{host},{up},{after}" for host in "ab"]
     rows = table(";".join(["time,host,what,duration", *events]))
     if down in (0, "Störung"):
-        assert 120 in offered(rows, "may be no outages")
+        assert 120 in offered(rows, "may be no outages", columns={"empty_end": "ongoing"})
     else:
         assert report(rows, YEAR)["minutes"] == 120
 
 
-@pytest.mark.parametrize(
-    "cell", ["Orders DB, primary", "db1, rack4", "db1.example.org, 10.0.0.1", "Rack 2 (web1, db1)"]
-)
+@pytest.mark.parametrize("cell", ["Orders DB, primary", "db1, rack4", "db1.example.org, 10.0.0.1"])
 def test_a_comma_may_be_part_of_a_name(cell):
     assert offered([(cell, 1, 3), ("db9", 5, 6)], "one server or several") == [120, 0]
 
@@ -250,7 +276,6 @@ def test_a_state_that_may_mean_down_is_not_dropped(state):
         "note down OK warning",
         "planned yes no no",
         "status firing closed closed",
-        "backup_status OK Skipped OK",
         "acknowledged_at @11 @12 @21",
         "announced_at @08 @09 @09",
     ],

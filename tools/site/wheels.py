@@ -32,9 +32,9 @@ RUNTIME = ("pyodide.mjs", "pyodide.asm.mjs", "pyodide.asm.wasm", "python_stdlib.
 FOR_KERNEL = ("micropip", "ipython", "jedi")
 FOR_CHAPTERS = (
     *("numpy", "scipy", "matplotlib", "networkx", "cloudpickle", "tqdm", "typing-extensions", "docutils"),
-    *("fsspec", "charset-normalizer"),  # for reading files
+    "fsspec",  # for reading files
 )
-FROM_PYPI = ("ipywidgets", "anywidget", "psygnal", "comm")
+FROM_PYPI = ("ipywidgets", "anywidget", "psygnal", "comm", "chardet")
 """Pyodide lacks these packages. They get this environment's versions, because it supplies the widgets' scripts."""
 LOAD_OPTIONS = {"packages": ["distlib"], "env": {"IPYTHONDIR": "/lib/python3.14/site-packages/tools/ipython"}}
 SESSION = {"InteractiveShellApp": {"extensions": ["distlib.claims", "tools.site.kernel"]}}

@@ -14,6 +14,7 @@ from typing import Final
 
 import numpy as np
 
+from distlib._reading.doubts import Doubt, Unsettled
 from distlib._reading.files import HEAD_BYTES, as_utf8
 
 Keys = list[bytes]
@@ -78,7 +79,7 @@ class TraceReader:
                 break
         yield from self._text(first, batches)
         if self.doubts:
-            raise ValueError("\n".join(self.doubts.values()))
+            raise Unsettled([*map(Doubt, self.doubts.values())])
 
     def _binary(self, file: io.BufferedReader) -> Iterator[Keys]:
         head = file.peek()
@@ -135,6 +136,8 @@ class TraceReader:
             self.remarks.append("Read as a Twitter cache trace, counting every operation as a request.")
             return self._each(below(top), _twitter_key, "a row of a Twitter cache trace")
         _refuse_columns(sample)
+        if len(sample) == 1 and not re.fullmatch(rb"[\w./:-]+", sample[0]):
+            raise ValueError(f"the only line is {_excerpt(sample[0])}. Put each request on its own line")
         self.may_have_stamps = _mostly(sample, re.compile(rb"\d.*[\s:=@]|[\s:=@].*[\s:=@].*\d").search)
         if len(sample) > 1 and KEY_HEADING.fullmatch(sample[0].strip(b'"')) and sample[0] not in sample[1:]:
             self.remarks.append(f"Line {top + 1} was taken as a header.")

@@ -9,8 +9,8 @@ can give the operation's start and end. `parse` splits a text into rows, whateve
 >>> parse("client,op,value,start,end\na,write,3,0.17,0.21").rows
 [(2, {'client': 'a', 'op': 'write', 'value': 3, 'start': 0.17, 'end': 0.21})]
 
-Then `columns` gives the rows' fields their standard names, `operations` pairs the events, and `outcomes` decides which
-operations took effect.
+Then `columns` gives the rows' fields their standard names, `operations` pairs the events, `spans` reads their times,
+and `outcomes` and `statuses` decide which operations took effect.
 """
 
 from __future__ import annotations
@@ -19,9 +19,10 @@ import re
 from collections.abc import Collection
 from typing import Any, NamedTuple
 
-from distlib._reading.records import arrays_of_records, json_records
+from distlib._reading.records import json_records, records_in
 from distlib.judge.reading.edn import read_edn
 from distlib.judge.reading.log import EVENT, read_log, read_structured_log
+from distlib.judge.reading.names import fields_named
 from distlib.judge.reading.table import read_table
 from distlib.judge.reading.values import DECODER, frozen
 
@@ -65,6 +66,7 @@ def parse(text: str, names: Collection[str] = ()) -> Parsed:
 def _read_json(text: str) -> list[tuple[int, Any]]:
     """Return the records of a JSON text. Those inside a document such as {"history": […]} are numbered from 1."""
     rows = [(line, frozen(value)) for line, value in json_records(text, DECODER)]
-    found = arrays_of_records(rows[0][1]) if len(rows) == 1 and isinstance(rows[0][1], dict) else {}
-    arrays = [array for array in found.values() if isinstance(array[0], dict)]
-    return [*enumerate(arrays[0], start=1)] if len(arrays) == 1 else rows
+    document = rows[0][1] if len(rows) == 1 and isinstance(rows[0][1], dict) else {}
+    is_event = any("f" in fields_named(name) and isinstance(part, str) for name, part in document.items())
+    records = [] if is_event else records_in(document)
+    return [*enumerate(records, start=1)] if records and isinstance(records[0], dict) else rows

@@ -2,20 +2,20 @@
 
 from __future__ import annotations
 
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Collection, Iterator, Mapping
 from contextlib import suppress
 from itertools import pairwise
+from operator import methodcaller
 from shlex import quote
 from typing import Any, NamedTuple
 
-from distlib._reading.times import words_of
-from distlib.judge.doubts import Choices
+from distlib._reading.doubts import Choices
+from distlib._reading.times import read_times, words_of
 from distlib.judge.reading import Parsed, Rows
 from distlib.judge.reading.log import AFTER_THE_VALUE
-from distlib.judge.reading.names import CAS_NAMES, KEYS, REMARKS, SCOPES, SYNONYMS, fields_named, plain
-from distlib.judge.reading.times import read_times
-from distlib.judge.reading.words import FAULTS, NAMES, READS, is_transaction, meaning_of, word
+from distlib.judge.reading.names import CAS_NAMES, REASONS, SYNONYMS, fields_named, is_note, plain
+from distlib.judge.reading.words import FAILURES, FAULTS, NAMES, READS, is_transaction, meaning_of, word
 
 FEW_ROWS = 10
 UNUSED = " "
@@ -175,7 +175,7 @@ def _clients(events: Rows) -> Rows:
         f = word(event.get("f"))
         informs = word(event.get("type")) == "info" and "start" not in event and event.get("process", 0) != 0
         is_update = NAMES.get(f, "read") not in READS or is_transaction(event.get("value"))
-        return bool(FAULTS.search(f)) or (informs and not is_update)
+        return bool(FAULTS.fullmatch(f)) or (informs and not is_update)
 
     others = {process for process, own in named.items() if word(process) == "nemesis" or all(map(is_remark, own))}
     return [
@@ -192,66 +192,75 @@ def _is_message(event: dict[str, Any]) -> bool:
 
 
 def _ask_about(name: str, events: Events, choices: Choices) -> None:
-    """If an unused column could fill a field that the file lacks, try the history both with it and without it."""
+    """Try the history without an unused column, and with that column as each field that it could hold."""
     column = UNUSED + name
     cells = [(line, event[column]) for line, event in events.rows if event.get(column) not in (None, "")]
-    fields = [*_possible_fields(name, cells, events)] if cells else []
-    if not fields:
+    if not cells or "process" in fields_named(name):
         return
-    is_scope = fields == ["key"] and "key" in events.sources
-    options = [f"{field}={name}" + (f"+{events.sources['key']}" if is_scope else "") for field in fields]
+    _refuse_other_layouts(name, cells, events)
+    fields = [*_possible_fields(name, cells, events)]
+    outcomes = _possible_outcomes(name, events)
+    if not fields and not outcomes:
+        return
+    is_scope = "key" in events.sources
+    named = [*dict.fromkeys([*fields, *(field for field, _ in outcomes)])]
+    options = [
+        f"{field}={name}" + (f"+{events.sources[field]}" if field == "key" and is_scope else "") for field in named
+    ]
     passes = " or ".join(f"--column {quote(option)}" for option in options)
     question = (
-        f"line {cells[0][0]}: the column {name}, which has {cells[0][1]!r} here, could hold the {' or '.join(fields)}. "
+        f"line {cells[0][0]}: the column {name}, which has {cells[0][1]!r} here, could hold the {' or '.join(named)}. "
         f"Pass {passes}, or else --ignore {quote(name)}"
     )
-    if field := choices.pick(("column", name), ["", *fields], question):
+    field, as_read = choices.pick(("column", name), [("", {}), *((field, {}) for field in fields), *outcomes], question)
+    if field:
         events.sources.setdefault(field, name)
         events.unused.remove(name)
-        for _, event in events.rows:
-            if column in event:
-                event[field] = (event[column], event.get("key")) if is_scope else event[column]
+    for _, event in events.rows if field else ():
+        if as_read and event.get(column) in as_read:
+            event[field] = as_read[event.get(column)]
+        elif column in event and not as_read:
+            event[field] = (event[column], event.get("key")) if field == "key" and is_scope else event[column]
 
 
-def _possible_fields(name: str, cells: list[tuple[int, Any]], events: Events) -> Iterator[str]:
-    """Yield the fields that the file lacks, and that this column's name and cells would suit."""
-    rows, sources, column = events.rows, events.sources, UNUSED + name
-    words, distinct = {*words_of(name)}, {cell for _, cell in cells}
-    is_remark = REMARKS.search(" ".join(words)) and not words & KEYS
-    rows_per_operation = 1 if "start" in sources else 2
-    names_transactions = words & {"txn", "txid", "tx", "transaction"} and not is_remark
-    if names_transactions and len(distinct) * rows_per_operation < len(cells):
+def _refuse_other_layouts(name: str, cells: list[tuple[int, Any]], events: Events) -> None:
+    """Raise a ValueError if a column groups operations into transactions, or if a log's lines have two values."""
+    rows_per_operation = 1 if "start" in events.sources else 2
+    names_transactions = {*words_of(name)} & {"txn", "txid", "tx", "transaction"}
+    if names_transactions and len({cell for _, cell in cells}) * rows_per_operation < len(cells):
         raise ValueError(
             f"line {cells[0][0]}: the column {name} groups operations into transactions. Write each as one operation, "
             f'with a value such as [["r", "x", 1], ["w", "x", 2]], or pass --ignore {quote(name)}'
         )
-    for line, row in rows if name == AFTER_THE_VALUE else ():
-        if column in row and meaning_of(row.get("type")) == "invoke" and "=" not in str(row[column]):
+    for line, row in events.rows if name == AFTER_THE_VALUE else ():
+        if (cell := row.get(UNUSED + name)) is not None and _is_call(row) and "=" not in str(cell):
             raise ValueError(
-                f"line {line}: {row[column]!r} follows the value. If these are a key and a value, pass "
+                f"line {line}: {cell!r} follows the value. If these are a key and a value, pass "
                 f"--column key=value --column value={name}, and otherwise --ignore {name}"
             )
-    if not sources.keys() & {"start", "time"} and len(cells) == len(rows) and "id" not in words:
+
+
+def _is_call(event: dict[str, Any]) -> bool:
+    return meaning_of(event.get("type", event.get("status"))) == "invoke"
+
+
+def _possible_fields(name: str, cells: list[tuple[int, Any]], events: Events) -> Iterator[str]:
+    """Yield the fields, other than the outcome, that the file lacks and that this column's cells would suit."""
+    rows, sources, column = events.rows, events.sources, UNUSED + name
+    if not sources.keys() & {"start", "time"} and len(cells) == len(rows) and "id" not in words_of(name):
         with suppress(ValueError):
-            if any(later < time for time, later in pairwise(read_times(cells))) and len(distinct) > len(cells) / 2:
+            times = read_times(cells, Choices({}))
+            if any(later < time for time, later in pairwise(times)) and len({*times}) > len(cells) / 2:
                 yield "time"
-    if "success" not in sources and not any(word(row.get("type")) == "fail" for _, row in rows):
-        is_flag = distinct <= {0, 1} and (len(distinct) > 1 or len(cells) < len(rows))
-        if is_flag and not is_remark and "status" not in sources:
-            yield from ("success", "error")
-        elif all(not isinstance(cell, bool) and meaning_of(cell) for cell in distinct):
-            yield from ["success"] if {*map(meaning_of, distinct)} & {"fail", "info", "error"} else []
-    if is_remark or any(is_transaction(row.get("value")) for _, row in rows[:10]):
+    if is_note(name) or any(is_transaction(row.get("value")) for _, row in rows[:10]):
         return
-    calls = [row for _, row in rows if "start" in row or meaning_of(row.get("type")) == "invoke"]
+    calls = [row for _, row in rows if "start" in row or _is_call(row)]
     reads = [row for _, row in rows if NAMES.get(word(row.get("f"))) in READS and column in row]
-    is_only_answer = reads and all(row.get("value") is None for row in reads)
-    if "result" not in sources and (is_only_answer or words & {"total", "count", "new", "after", "balance", "seen"}):
+    if "result" not in sources and all(row.get("value") in (None, row[column]) for row in reads):
         yield "result"
     if "value" not in sources and len(reads) < len(cells):
         yield "value"
-    has_room = ("key" not in sources or words & SCOPES) and all(column in call for call in calls) and len(distinct) > 1
-    if has_room and (words & KEYS or _could_be_key(column, calls, reads)):
+    if all(column in call for call in calls) and _could_be_key(column, calls, reads):
         yield "key"
 
 
@@ -261,4 +270,46 @@ def _could_be_key(column: str, calls: list[dict[str, Any]], reads: list[dict[str
     written = {value for value, _ in writes} - {None, 0}
     seen = [(read.get("result", read.get("value")), read[column]) for read in reads]
     strays = sum(value in written and (value, group) not in writes for value, group in seen)
-    return len({call[column] for call in calls}) < len(calls) and strays < max(2, len(calls) / 10)
+    return 1 < len({call[column] for call in calls}) < max(3, len(calls)) and strays < max(2, len(calls) / 10)
+
+
+def _possible_outcomes(name: str, events: Events) -> list[tuple[str, dict[Any, str]]]:
+    """Return each field for an outcome that a column could fill, with what its cells may then mean."""
+    column, sources = UNUSED + name, events.sources
+    answers = [row for _, row in events.rows if not _is_call(row)]
+    counts = Counter(row.get(column) for row in answers)
+    if not answers:
+        return []
+    has_outcomes = sources.keys() & {"status", "success", "error"} or meaning_of(answers[0].get("type")) in (
+        "ok",
+        *FAILURES,
+    )
+    failures = {cell: cell for cell in counts if type(cell) is str and meaning_of(cell) in FAILURES}
+    field = "error" if None in counts and "error" not in sources else "success" if "status" in sources else "status"
+    if is_note(name) and (has_outcomes or not REASONS.fullmatch(plain(name))):
+        return [(field, failures)] if failures and not has_outcomes else []
+    if events.format in ("EDN", "Jepsen") or len(counts) < 2 or _is_implied(column, answers):
+        return []
+    if counts.keys() <= {0, 1, None}:
+        return [(field, {}) for field in ("success", "error") if field not in sources]
+    usual, most = max(counts.items(), key=lambda item: (item[0] is None or meaning_of(item[0]) == "ok", item[1]))
+    if not failures and usual is not None and meaning_of(usual) != "ok" and 2 * most <= len(answers):
+        return []
+    return [(field, dict.fromkeys(counts.keys() - {usual}, meaning)) for meaning in ("rejected", "timeout")]
+
+
+def _is_implied(column: str, answers: list[dict[str, Any]]) -> bool:
+    """Return whether a column only repeats what other fields say: the outcome or, in a long history, who does what."""
+
+    def outcome(row: dict[str, Any]) -> tuple[Any, ...]:
+        is_empty = row.get("result", row.get("value")) in (None, "")
+        return is_empty, *map(row.get, ("f", "type", "status", "success", "error"))
+
+    causes: list[Any] = [
+        outcome,
+        *(methodcaller("get", field) for field in ("process", "key") if len(answers) > FEW_ROWS),
+    ]
+    return any(
+        len({(cause(row), row.get(column)) for row in answers}) == len({*map(cause, answers)}) < len(answers)
+        for cause in causes
+    )

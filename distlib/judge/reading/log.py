@@ -7,10 +7,11 @@ from contextlib import suppress
 from itertools import pairwise
 from typing import Any, Final
 
+from distlib._reading.doubts import Choices
+from distlib._reading.times import read_times
 from distlib.judge.reading.edn import read_edn
 from distlib.judge.reading.names import fields_named
 from distlib.judge.reading.table import BLANK, read_cell
-from distlib.judge.reading.times import read_times
 from distlib.judge.reading.words import NAMES
 
 EVENT: Final = re.compile(r"(?<!\S)(\S+)\s+(:invoke|:ok|:fail|:info)\s+(:\S+)[^\S\n]*(.*)")
@@ -28,14 +29,15 @@ def read_log(text: str) -> list[tuple[int, dict[str, Any]]]:
 
     The timestamps that prefix the lines are used only if they jump backwards, which indicates concatenated logs.
     """
-    events, clocks = [], []
+    events, clocks, is_analysis = [], [], False
     for line, words in enumerate(text.split("\n"), start=1):
         match = EVENT.search(words) or LOOSE_EVENT.search(words)
-        if match and match[1] not in (":nemesis", ":type"):
+        is_analysis = is_analysis or "jepsen.core - Analyzing" in words  # It quotes events, without a log's prefix.
+        if match and match[1] not in (":nemesis", ":type") and not (is_analysis and "jepsen" not in words):
             events.append((line, _read_event(line, *match.groups())))
             if clock := CLOCK.search(words, 0, match.start()):
                 clocks.append((line, clock[0]))
-    if clocks and any(time - later > JITTER_NANOSECONDS for time, later in pairwise(read_times(clocks))):
+    if clocks and any(time - later > JITTER_NANOSECONDS for time, later in pairwise(read_times(clocks, Choices({})))):
         times = dict(clocks)
         for line, event in events:
             event["time"] = times.get(line)
@@ -55,6 +57,7 @@ def read_structured_log(text: str) -> list[tuple[int, dict[str, Any]]]:
         else:
             cells = {name: quoted or bare for name, quoted, bare in PAIR.findall(words)}
             event = {name: read_cell(cell) for name, cell in cells.items() if cell not in BLANK}
+            event |= {"other text": rest} if (rest := PAIR.sub("", words[first.start() :]).strip(" ,|")) else {}
         clock = CLOCK.search(words, 0, first.start())
         if clock and not any("time" in fields_named(name) for name in event):
             event["time"] = clock[0]

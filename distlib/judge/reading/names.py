@@ -7,7 +7,8 @@ from functools import lru_cache
 from typing import Final
 from unicodedata import normalize
 
-from distlib._reading.times import SECONDS, words_of
+from distlib._reading.times import words_of
+from distlib._time_units import SECONDS
 
 SYNONYMS: Final = {
     "process": "client clientid worker workerid thread threadid threadname session sessionid processid proc pid who vu "
@@ -31,17 +32,21 @@ SYNONYMS: Final = {
 CAS_NAMES: Final = {"from": "expected", "to": "value", "swapped": "result"}
 """Names that stand for a field if only compare-and-swaps fill them."""
 TIME_WORDS: Final = {"time", "timestamp", "stamp", "ts", "t", "at", "utc", "unix", "epoch", "nano"}
-REMARKS: Final = re.compile(
-    r"\b(note|comment|remark|description|message|msg|ticket|cause|reason|detail|level|logger|date|day|size|byte"
-    r"|node|host|hostname|server|replica|endpoint|leader|coordinator|region|zone|az|dc|datacenter|ip|addr|port"
-    r"|latency|duration|elapsed|attempt|retry|retrie|retried|term|epoch|revision|rev|version|index|seq|trace|span"
-    r"|request|req|consistency|cache|cached|final|backend|instance|pod|peer|role|mode)s?\b"
+_NOTES: Final = re.compile(
+    r"((note|comment|remark|description|ticket|level|logger|date|day|size|byte|length|len|node|host|hostname|server"
+    r"|replica|endpoint|url|leader|coordinator|region|zone|az|dc|datacenter|ip|addr|address|port|latency|duration"
+    r"|elapsed|attempt|retry|retrie|retried|term|epoch|revision|rev|version|index|idx|seq|sequence|trace|span|request"
+    r"|req|uuid|consistency|cache|cached|final|backend|instance|pod|peer|role|mode|id|name|number|no|count|http"
+    r"|target|mod|raft|log|served|by|via|message|msg|reason|detail|cause)s? ?)+"
 )
-"""Words in the names of columns that describe an operation, and identify neither its object nor its outcome."""
-KEYS: Final = {"key", "account", "object", "resource", "item", "entity", "path", "file", "lock", "queue", "counter"}
-"""Words in the names of columns that probably hold a key."""
-SCOPES: Final = {"table", "bucket", "namespace", "keyspace", "collection", "database", "db", "tenant", "run", "trial"}
-"""Words in the names of columns that may be part of a key."""
+REASONS: Final = re.compile(r"(message|msg|reason|detail|cause)s?")
+"""The names of notes that may say why an operation failed."""
+
+
+def is_note(name: str) -> bool:
+    """Return whether each word of a column's name describes an operation, and not its object or its outcome."""
+    words = " ".join(word for word in words_of(name) if word not in SECONDS and word not in TIME_WORDS)
+    return bool(_NOTES.fullmatch(words)) and words not in ("id", "name", "count", "number", "target", "url")
 
 
 def plain(name: str) -> str:

@@ -6,14 +6,14 @@ from collections import deque
 from collections.abc import Hashable, Sequence
 from dataclasses import dataclass
 from itertools import groupby, pairwise
-from shlex import quote
 from typing import Any
 
-from distlib.judge.doubts import Choices
+from distlib._reading.doubts import Choices
+from distlib._reading.times import Time
 from distlib.judge.history import UNSEEN
 from distlib.judge.reading import Rows
 from distlib.judge.reading.columns import Events
-from distlib.judge.reading.times import Time, read_clock, read_durations, read_ends
+from distlib.judge.reading.spans import read_clock, read_spans
 from distlib.judge.reading.words import is_transaction, meaning_of, requested_steps, word
 from distlib.node import Outcome
 
@@ -53,7 +53,8 @@ def read_operations(events: Events, choices: Choices) -> list[Record]:
     rows = [row for row in events.rows if choices.given.get(("meaning", word(row[1].get("f")))) != "skip"]
     _require_fields(rows, events)
     if "start" in events.sources:
-        return _read_spans(rows, events.sources, choices)
+        spans = zip(read_spans(rows, events.sources, choices), rows, strict=True)
+        return sorted((_record((start, *row), (end, *row)) for (start, end), row in spans), key=lambda one: one.invoked)
     timed = _in_order(rows, choices)
     if any(_is_call(event, choices) for _, _, event in timed):
         records = _pair(timed, choices)
@@ -173,65 +174,12 @@ def _refuse_joined_logs(records: Sequence[Record]) -> None:
         )
 
 
-def _read_spans(rows: Rows, sources: dict[str, str], choices: Choices) -> list[Record]:
-    """Return the operations of a history that gives the start of each, and its end or duration if it has one."""
-    for line, event in rows:
-        if event.get("start") in (None, ""):
-            raise ValueError(f"line {line}: the start time is missing, although other lines have one")
-    field = "duration" if "duration" in sources and sources.get("end") in (None, sources["start"]) else "end"
-    ended = [place for place, (_, event) in enumerate(rows) if _is_time(event.get(field))]
-    cells, ends = [(line, event["start"]) for line, event in rows], [(rows[at][0], rows[at][1][field]) for at in ended]
-    if field == "end":
-        starts, times = read_ends(cells, ends, sources, choices)
-        completed = dict(zip(ended, times, strict=True))
-    else:
-        starts = read_clock(cells, choices)
-        lengths = dict(zip(ended, read_durations(ends, starts, sources), strict=True))
-        if _are_stamped_at_end(rows, starts, lengths, sources, choices):
-            if gap := next((line for at, (line, _) in enumerate(rows) if at not in lengths), None):
-                raise ValueError(f"line {gap}: the duration is missing, so the start is unknown. Fill it in")
-            starts = [time - lengths[at] for at, time in enumerate(starts)]
-        completed = {at: starts[at] + length for at, length in lengths.items()}
-    records = [_record((starts[at], *row), (completed.get(at), *row)) for at, row in enumerate(rows)]
-    for record in records:
-        if record.completed is not None and record.completed < record.invoked:
-            raise ValueError(
-                f"line {record.line}: the operation ends before it starts. Leave an unknown end empty, and name a "
-                "column of durations with --column duration=NAME"
-            )
-    return sorted(records, key=lambda record: record.invoked)
-
-
-def _are_stamped_at_end(
-    rows: Rows, stamps: list[Time], lengths: dict[int, Time], sources: dict[str, str], choices: Choices
-) -> bool:
-    """Return whether the one timestamp of each operation is its end. A client's operations never overlap."""
-    if sources["start"] != sources.get("time"):
-        return sources["start"] == sources.get("end")
-    order = sorted(range(len(rows)), key=lambda at: (str(rows[at][1].get("process")), stamps[at]))
-    turns = [
-        (one, later) for one, later in pairwise(order) if rows[one][1].get("process") == rows[later][1].get("process")
-    ]
-    fits = [
-        field
-        for side, field in enumerate(("start", "end"))
-        if all(lengths.get(turn[side], 0) <= stamps[turn[1]] - stamps[turn[0]] for turn in turns)
-    ]
-    start, end = (quote(f"{field}={sources['time']}") for field in ("start", "end"))
-    question = f"line {rows[0][0]}: the time may be the start (--column {start}) or the end (--column {end})"
-    return bool(choices.pick("stamp", fits or ["start"], question) == "end")
-
-
-def _is_time(cell: Any) -> bool:
-    """Return whether a cell holds a time, as opposed to nothing or a placeholder such as "timeout" or "-"."""
-    return cell is not None and (not isinstance(cell, str) or cell[:1].isdigit() or meaning_of(cell) is None)
-
-
 def _record(invocation: Timed, completion: tuple[Time | None, int, dict[str, Any]]) -> Record:
     (invoked, line, call), (completed, answer_line, answer) = invocation, completion
     key = answer.get("key") if call.get("key") is None else call["key"]
     asked, got = call.get("value"), answer.get("value") if answer.get("result") is None else answer["result"]
+    f = "txn" if call.get("f") in (None, "") else word(call["f"])
     return Record(
-        line, answer_line, call.get("process"), word(call.get("f") or "txn"), () if key is None else (key,), asked, got,
+        line, answer_line, call.get("process"), f, () if key is None else (key,), asked, got,
         call.get("expected", answer.get("expected", UNSEEN)), invoked, completed, call, answer,
     )  # fmt: skip

@@ -5,21 +5,18 @@ from __future__ import annotations
 import re
 from collections.abc import Collection, Hashable, Sequence
 from http import HTTPStatus
-from shlex import quote
 from typing import Any, Final
 
-from distlib.judge.doubts import Choices
+from distlib._reading.doubts import Choices
 from distlib.judge.objects import YES, exact
-from distlib.judge.reading.columns import UNUSED
 from distlib.judge.reading.operations import Record
-from distlib.judge.reading.values import atoms, is_nested
-from distlib.judge.reading.words import NAMES, READS, REJECTION, TIMEOUT, meaning_of, word
+from distlib.judge.reading.statuses import Statuses, as_option
+from distlib.judge.reading.values import as_number, atoms, group_spellings, is_nested
+from distlib.judge.reading.words import NAMES, READS, meaning_of, word
 from distlib.node import Outcome
 
 OUTCOMES: Final = {"ok": Outcome.OK, "fail": Outcome.FAIL, "info": Outcome.UNKNOWN}
 SUCCESS_CODES: Final = {200, 201, 204}
-DENIALS: Final = ("false", "no", "n")
-"""Words that deny a success. Many logs use them for timeouts as well as for rejections."""
 
 
 def decide_outcomes(records: Sequence[Record], initial: Any, choices: Choices) -> None:
@@ -29,27 +26,30 @@ def decide_outcomes(records: Sequence[Record], initial: Any, choices: Choices) -
     updates = [record for record in records if record.f not in READS]
     written = {*atoms((initial, *(record.asked for record in updates if record.f != "txn")))}
     statuses = _statuses_among_results(updates, written)
-    has_words = any(type(value) is str for value in written)
+    shapes = {_shape(value) for value in written if type(value) is str}
+    spelt = group_spellings(written)
     pieces = tuple({one.asked for one in updates if one.f == "append" and type(one.asked) is str} - {""})
+    pieces += (initial,) if pieces and type(initial) is str else ()
     are_stated = 2 * sum(map(_has_status, records)) > len(records)
     has_deletes = any(record.f == "remove" for record in updates)
     is_one_success = any(record.f == "write" and record.got == 1 != record.asked for record in updates)
+    stated = Statuses(records, choices)
     latest: dict[Hashable, Record] = {}
     for record in records:
-        meaning = _stated_meaning(record, choices)
+        meaning = stated.by(record)
         if are_stated and record.is_span and record.completed is not None and not _has_status(record):
             question = f"line {record.line}: the status is blank. Pass --meaning blank=ok or --meaning blank=info"
             meaning = "info" if choices.allows(("meaning", "blank"), "info", question) else meaning
         if record.f in READS:
-            if type(record.got) is str and meaning_of(record.got) and record.got.startswith(pieces):
+            if type(record.got) is str and (record.got.startswith(pieces) or _is_value(record.got, spelt, shapes)):
                 written.add(record.got)  # Appends can spell any word.
             if has_deletes and record.got not in written and _stands_for_nil(record, choices):
                 record.got = None
-            meaning = _meaning_of_read(record, meaning, written, statuses, has_words, choices)
+            meaning = _meaning_of_read(record, meaning, written, statuses, shapes, choices)
         elif exact(record.got) in statuses and not (record.f == "compare_and_set" and record.got in (0, 1)):
             # Older tests record a timeout in place of the value, even if the type is fail.
             if meaning == "ok" or meaning_of(record.got) == "info":
-                meaning = _resolve(record.got, record, choices)
+                meaning = stated.status(record.got, record)
             record.got = None
         elif is_one_success and record.f == "remove" and record.got == 0:
             question = f"line {record.answer_line}: 0 may be a count (--meaning 0=ok) or a failure (--meaning 0=info)"
@@ -60,6 +60,18 @@ def decide_outcomes(records: Sequence[Record], initial: Any, choices: Choices) -
         record.outcome = Outcome.UNKNOWN if is_unfinished and meaning != "fail" else OUTCOMES[meaning]
         _give_up(latest.get(record.process), record)
         latest[record.process] = record
+
+
+def _is_value(text: str, written: Collection[Any], shapes: Collection[str]) -> bool:
+    """Return whether a text is a number, another spelling of a written value, or one of the same series."""
+    (meaning,) = group_spellings([text])
+    is_in_series = "0" in _shape(text) and _shape(text) in shapes and not meaning_of(text)
+    return not isinstance(meaning, str) or meaning in written or is_in_series
+
+
+def _shape(text: str) -> str:
+    """Return what a text has in common with others of its series, such as a0-0 for c1-17."""
+    return re.sub(r"\d+", "0", re.sub(r"[^\W\d_]+", "a", text))
 
 
 def _stands_for_nil(read: Record, choices: Choices) -> bool:
@@ -98,73 +110,24 @@ def _statuses_among_results(updates: Sequence[Record], written: Collection[Any])
     is_counter = any(update.f in ("add", "increment") for update in updates)
     if {*numbers} <= {*HTTPStatus} and sum(number in SUCCESS_CODES for number in numbers) > is_counter:
         return statuses | {*own}
-    others = {got for got in own if got not in written}
+    texts = [got for got in own if type(got) is str and got not in written and as_number(got) is None]
     if any(status is YES or meaning_of(status) == "ok" for status in statuses):
-        return statuses | {got for got in others if not (is_counter and type(got) is int)}
-    # One answer to every update is an acknowledgement, and a new one each time is an ID.
-    if len(own) < len(updates) or 1 < len({*own}) < max(len(own), 3):
-        statuses |= {got for got in others if isinstance(got, str) and not re.search(r"\d", got)}
-        statuses |= {*numbers} if not is_counter and {*numbers} in ({0, 1}, {0, -1}, {1, -1}, {-1}) else set()
+        return statuses | {*texts, *(number for number in numbers if number not in written and not is_counter)}
+    # A new answer to each update is an ID, and one number for all is an acknowledgement.
+    if len({*own}) < max(len(updates), 3):
+        statuses |= {text for text in texts if not (is_counter and re.search(r"\d", text))}
+        is_flag = {*numbers} in ({0, 1}, {0, -1}, {1, -1}) or ({*numbers} == {-1} and len(own) < len(updates))
+        statuses |= {*numbers} if is_flag and not is_counter else set()
     return statuses
 
 
-def _stated_meaning(record: Record, choices: Choices) -> str:
-    """Return "ok", "fail", "info" or "nil", according to the fields type, status, success and error."""
-    answer = record.answer
-    kind, success, error = answer.get("type"), answer.get("success"), answer.get("error")
-    if word(kind) in ("fail", "info"):
-        return word(kind)
-    cells = [kind, answer.get("status"), bool(success) if success in (0, 1) else success]
-    cells = [cell for cell in cells if cell is not None and meaning_of(cell) != "end"]
-    if not error and all(word(cell) in (*DENIALS, "failed", "failure", "error") for cell in cells):
-        remarks = (cell for name, cell in answer.items() if name.startswith(UNUSED) and type(cell) is str)
-        reason = f"{TIMEOUT}|{REJECTION}" if cells else TIMEOUT
-        error = next((cell for cell in remarks if re.search(reason, word(cell))), None)
-        if error and not cells and record.f not in READS:
-            unknown, done = (quote(f"{word(error)}={meaning}") for meaning in ("info", "ok"))
-            question = (
-                f"line {record.line}: {error!r} may be the outcome (--meaning {unknown}), or not (--meaning {done})"
-            )
-            return "info" if choices.allows(("meaning", word(error)), "info", question) else "ok"
-        error = error if cells else None
-    has_error = error and word(error) not in ("no", "none", "ok") and meaning_of(error) != "end"
-    # An error decides if nothing else does, or if it is clearer than a status such as "error" or "false".
-    is_unclear = any(meaning_of(cell) == "error" or word(cell) in DENIALS for cell in cells)
-    if has_error and (not cells or (is_unclear and meaning_of(error) in ("info", "nil", "fail"))):
-        return _resolve(error, record, choices, is_error=True)
-    meaning = next((meaning for cell in cells if (meaning := _resolve(cell, record, choices)) != "ok"), "ok")
-    if has_error and meaning != "ok" and meaning_of(error) in ("info", "nil", "error"):  # It refines a failure.
-        return _resolve(error, record, choices, is_error=True)
-    return meaning
-
-
-def _resolve(cell: Any, record: Record, choices: Choices, *, is_error: bool = False) -> str:
-    """Return "ok", "fail", "info" or "nil" for a status, and ask about one that is unclear."""
-    given = choices.given.get(("meaning", word(cell)))
-    meaning = given or meaning_of(cell)
-    where = f"line {record.answer_line}: {cell!r}"
-    is_answer = cell is record.got and record.f != "write"  # A cas or an acquire that returns false has had a response.
-    is_denial = word(cell) in DENIALS and not (given or is_answer or record.f in READS)
-    if is_denial or meaning == "error" or (is_error and meaning not in ("info", "nil", "fail")):
-        name, others = (word(cell), "") if is_denial else ("error", " and other such errors")
-        question = (
-            f"{where}{others} may mean that the operation had no effect (--meaning {name}=fail), "
-            f"or that it may have had one (--meaning {name}=info)"
-        )
-        return "info" if record.f in READS or choices.allows(("meaning", name), "info", question) else "fail"
-    if meaning in (*OUTCOMES, "nil", "end"):
-        return "ok" if meaning == "end" else meaning
-    done, failed, unknown = (f"--meaning {quote(f'{word(cell)}={outcome}')}" for outcome in OUTCOMES)
-    question = f"{where} may mean that the operation took effect ({done}), didn't ({failed}), or may have ({unknown})"
-    return str(choices.pick(("meaning", word(cell)), [*OUTCOMES], question))
-
-
 def _meaning_of_read(
-    record: Record, stated: str, written: Collection[Any], statuses: Collection[Any], has_words: bool, choices: Choices
+    record: Record, stated: str, written: Collection[Any], statuses: Collection[Any], shapes: set[str], choices: Choices
 ) -> str:
     """Return the outcome of a read, whose result may be a status instead of a value."""
     got, has_result = record.got, "result" in record.answer
-    meaning: str | None
+    has_value = has_result and record.answer.get("value") is not None
+    meaning: str | None = None
     if got is False and record.f == "dequeue":
         meaning = "nil"
     elif type(got) is bool:
@@ -172,18 +135,21 @@ def _meaning_of_read(
     elif type(got) is int:
         is_code = has_result and not SUCCESS_CODES.isdisjoint(statuses) and got in [*HTTPStatus]
         meaning = meaning_of(got) if is_code and got not in written else None
-    else:
-        meaning = meaning_of(got) if type(got) is str and got and got not in written else None
-    has_value = has_result and record.answer.get("value") is not None
-    if has_words and meaning not in (None, "nil") and not has_value and not re.search("time|err|exception", word(got)):
-        question = (  # A register that holds words may start as "pending".
-            f"line {record.answer_line}: the read may have returned the value {got!r} (--meaning "
-            f"{quote(word(got) + '=value')}), or no value (--meaning {quote(word(got) + '=info')})"
-        )
-        meaning = choices.pick(("meaning", word(got)), ["value", "info"], question)
+    elif type(got) is str and got and got not in written:
+        meaning = meaning_of(got)
+        # A register that holds words may start as "pending".
+        could_be_value = "a" in shapes and meaning in ("ok", "fail", "info") and word(got) != "timeout"
+        if stated == "ok" and (could_be_value and not has_value if meaning else not _has_status(record)):
+            value, unknown, absent = (as_option(got, each) for each in ("value", "info", "nil"))
+            question = (
+                f"line {record.answer_line}: nothing writes {got!r}. The read may have returned that value ({value}), "
+                f"failed ({unknown}), or found nothing ({absent})"
+            )
+            meaning = choices.pick(("meaning", word(got)), ["value", "info", "nil"], question)
+        meaning = choices.given.get(("meaning", word(got)), meaning)
     if meaning not in (None, "value"):
         record.got = record.answer["value"] if has_value else None
-    if "nil" in (stated, meaning):
+    if "nil" in (stated, meaning) or (meaning == "none" and stated == "ok" and not has_value):
         record.got, record.answer = None, record.answer | {"result": None}
         return "ok"
-    return stated if meaning in (None, "value", "ok", "end") else "fail" if meaning == "fail" else "info"
+    return stated if meaning in (None, "value", "ok", "end", "none") else "fail" if meaning == "fail" else "info"

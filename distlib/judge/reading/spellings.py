@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from math import isfinite
 from typing import Any
 
-from distlib.judge.doubts import Choices
+from distlib._reading.doubts import Choices
 from distlib.judge.reading.operations import Record
 from distlib.judge.reading.values import Numeral, as_number, atoms, group_spellings, respelled
 from distlib.judge.reading.words import NAMES, READS, is_transaction, word
@@ -52,6 +52,6 @@ def _are_same(one: Any, other: Any, records: Sequence[Record], choices: Choices)
         return f"{atom!a} on line {line}" if (line := next(lines, 0)) else f"the initial {atom!a}"
 
     question = ""
-    if "compare" not in choices.asked:  # Finding the lines takes a while, and the first pair stands for all.
+    if "compare" not in choices.doubts:  # Finding the lines takes a while, and the first pair stands for all.
         question = f"{place(one)} and {place(other)} may be equal (--compare meaning) or differ (--compare spelling)"
     return bool(choices.pick("compare", ("meaning", "spelling"), question) == "meaning")

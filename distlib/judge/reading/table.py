@@ -75,6 +75,8 @@ def read_cell(text: str) -> Any:
     """
     if text.isascii() and text.isdecimal() and text[0] != "0":  # Most cells are, and JSON's decoder is much slower.
         return int(text)
+    if re.fullmatch(r"\(integer\) -?\d+", text):  # as redis-cli prints it
+        return int(text.split()[1])
     if text.lower() in WORDS:
         return WORDS[text.lower()]
     with suppress(json.JSONDecodeError):

@@ -30,22 +30,52 @@ NAMES: Final = {
 READS: Final = {"read", "dequeue"}
 ASKED_ONLY: Final = {*READS, "acquire", "release"}
 """Operations without arguments."""
-FAULTS: Final = re.compile(r"start|stop|kill|crash|pause|resume|partition|isolate|heal|recover|reboot|skew|failover")
+FAULTS: Final = re.compile(
+    r"(((re)?start|stop|kill|crash|pause|resume|partition|isolate|heal|recover|reboot|skew|failover"
+    r"|node|leader|primary|network|clock)[-_ \d]*)+"
+)
 
-TIMEOUT: Final = r"time ?out|timed ?out|deadline"
-REJECTION: Final = r"reject|denied|refused|roll(ed)? ?back|conflict|mismatch|busy|precondition|serialization|deadlock"
+_CONTEXT: Final = (
+    r"(?![45]\d\d\b)\d+|err|error|exception|errno|failed|failure|code|status|desc|msg"
+    r"|rpc|grpc|http|https|java|net|io|i o|os|lang|util"
+    r"|concurrent|version|value|sql|redis|etcdserver|context|socket|tcp|dial|connect|connection|conn|network|transport|client|server"
+    r"|gateway|service|peer|host|remote|request|response|reply|operation|op|call|read|write|get|put|cas|compare|lock"
+    r"|transaction|txn|quorum|ack|headers|waiting|awaiting|while|after|for|by|on|to|of|the|a|is|was|due|exceeded|ms|s"
+)
+"""Words that leave the meaning of a failure as it is."""
+_TIMEOUT: Final = r"time ?out|e?timed ?out|deadline|indeterminate|no (response|reply)|408|504"
+_REJECTION: Final = (
+    r"reject(ed)?|denied|(econn)?refused|roll(ed)? ?back|conflict|mismatch|busy|precondition|(cas|compare) failed"
+    r"|serialization|deadlock( detected)?|abort(ed)?|(not|wrong) leader|too many requests|bad request|4(?!04|08)\d\d"
+)
+_ERROR: Final = (
+    r"unavailable|unreachable|(econn)?reset|broken pipe|epipe|(unexpected )?eof|hang up|lost|crash(ed)?|cancell?ed"
+    r"|closed|disconnected|internal|bad gateway|no (leader|quorum)|leader changed|5\d\d"
+)
+_ABSENCE: Final = r"not ?found|no (such )?key|does not exist|no rows( in result set)?|missing|absent|empty|nil|404"
+_FAILED: Final = "err|error|exception|failed|failure"
+
+
+def _phrase(core: str, others: str) -> str:
+    """Return a pattern for phrases that have one of the `core` words, and otherwise only the `others`."""
+    return rf"(?=.*\b({core})\b)(({core}|{others})( |$))++"
+
+
 MEANINGS: Final = {
-    "invoke": r"^(invoke|invoked|invocation|call|start|begin|request)$",
-    "end": r"^(return|returned|end|response|reply|finish|finished|complete|completion|void|n a|na n|nan|)$",
-    "ok": r"^(ok|okay|success|successful|succeeded|done|completed|true|yes|y|commit|committed|ack|acked|acknowledged"
-    r"|applied|granted|acquired|released|stored|written|swapped|created|deleted|no error|20[014]( \w+)*)$",
-    "nil": r"^(nil|null|none|empty|missing|absent|undefined|na|404|404 not found|(key )?not ?found|no such key)$",
-    "info": rf"{TIMEOUT}|indeterminate|^(info|unknown|pending|uncertain|no response|408|504)$",
-    "fail": rf"^(fail|failed|failure|false|no|n|abort|aborted|full|4\d\d)$|{REJECTION}",
-    "error": r"\berr|error|exception|fail|abort|unavailable|reset|broken|lost|crash|cancel|closed|^5\d\d\b",
+    "invoke": r"invoke|invoked|invocation|call|start|begin|request",
+    "end": r"return|returned|end|response|reply|finish|finished|complete|completion|void|n a|na n|nan|",
+    "none": r"nil|null|none|undefined|na",
+    "ok": r"ok|okay|success|successful|succeeded|done|completed|true|yes|y|commit|committed|ack|acked|acknowledged"
+    r"|applied|granted|acquired|released|stored|written|swapped|created|deleted|found|no error"
+    r"|(http )?20[014]( ok| created| no content)?",
+    "nil": _phrase(_ABSENCE, "err|error|exception|key|value|record|item|http|redis|sql|code|status"),
+    "fail": rf"fail|failed|failure|false|no|n|full|{_phrase(_REJECTION, _CONTEXT)}",
+    "info": rf"info|unknown|pending|uncertain|{_phrase(_TIMEOUT, f'{_ERROR}|{_CONTEXT}')}",
+    "error": rf"((connection|network|socket|server|io) )?({_FAILED})|{_phrase(_ERROR, f'{_REJECTION}|{_CONTEXT}')}",
 }
-"""What a status says, by the first pattern that it matches. An "end" says nothing about the outcome of its operation,
-and an "error" doesn't say whether the operation may have taken effect."""
+"""What a status says, by the first pattern that matches all of it. An "end" says nothing about the outcome of its
+operation, "none" stands for an empty cell, and an "error" doesn't say whether the operation may have taken effect."""
+FAILURES: Final = ("nil", "fail", "info", "error")
 
 
 @lru_cache(maxsize=1024, typed=True)
@@ -61,8 +91,10 @@ def meaning_of(cell: Any) -> str | None:
     >>> meaning_of("DeadlineExceeded"), meaning_of(409), meaning_of("connection reset"), meaning_of("zebra")
     ('info', 'fail', 'error', None)
     """
-    words = " ".join(words_of(str(cell)[:200]))
-    return next((meaning for meaning, pattern in MEANINGS.items() if re.search(pattern, words)), None)
+    if not re.fullmatch(r"""[\w\s:.,;()\[\]<>/='"-]{0,200}""", str(cell)):
+        return None
+    words = " ".join(words_of(re.sub(r"\b\d+(\.\d+){3}(:\d+)?|(?<=\d)m?s\b", "", str(cell))))
+    return next((meaning for meaning, pattern in MEANINGS.items() if re.fullmatch(pattern, words)), None)
 
 
 def is_transaction(value: Any) -> bool:

@@ -3,13 +3,12 @@
 Each step of the reader raises a `Doubt` when the settings leave a choice open. The reader is then run again with each
 of the doubt's options, and the user is asked only if the results differ.
 
-- `doubts` does that search, and words the question.
 - `sources` turns a file, a data frame or an iterable into a table of text.
 - `columns` decides which column holds what, with the help of `headings`.
-- `times`, `names` and `states` interpret the cells.
+- `names` and `states` interpret the cells, other than times.
 - `events` pairs the failures in a log with their recoveries.
 - `history` combines those steps, and merges each server's overlapping outages.
 - `replay` calculates the downtime.
-- `result` holds the one public function, and displays what it returns.
+- `result` holds the one public function, and displays what it returns. `questions` words the doubts.
 - `settings` calls that function for the planning command.
 """

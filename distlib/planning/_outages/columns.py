@@ -4,30 +4,31 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Mapping
-from contextlib import suppress
 from typing import Any, TypeAlias
 
-from distlib._reading.times import unit_in
+from distlib._reading.doubts import Doubt, Settings
+from distlib._reading.times import TIME_OF_DAY, has_no_value, is_date, unit_in
 from distlib.planning._files import shortened, suggestion
 from distlib.planning._outages import headings, states
-from distlib.planning._outages.doubts import Doubt, Settings
 from distlib.planning._outages.headings import best, core, fits, words
 from distlib.planning._outages.names import JOINS, SPLITS, is_host
 from distlib.planning._outages.sources import Table
-from distlib.planning._outages.times import TIME_OF_DAY, TimeFormat, has_no_value, is_date
 
 Columns: TypeAlias = tuple[int, ...]
 Roles: TypeAlias = dict[str, Columns]
 """The positions of the columns for each role, such as "server" or "start"."""
 
-_ROLES = ("server", "start", "time", "end", "duration", "state", "fault")
+_ROLES = ("server", "start", "time", "end", "duration", "state", "fault", "ignore")
 _CHOICES = {
     "names": (*JOINS, *SPLITS),
+    "last_day": ("included", "excluded"),
     "empty_end": ("ongoing", "forgotten"),
     "second_failure": ("reminder", "separate", "after_lost_recovery"),
     "first_recovery": ("skipped", "ends_outage"),
 }
 _NUMBERING = "Give their numbers, as in `columns = {server = 1, start = 2, end = 3}`."
+_UTF_8 = "If the headings are misprinted, save the file as UTF-8."
+_HAS_CLOCK = re.compile(r":|\d{9}|\dT\d| \d\d?[.h]\d\d$")
 _AMOUNT = re.compile(r"\d[\w:.,]*( \w+)*")
 
 
@@ -66,12 +67,12 @@ def _is_consistent(chosen: list[Any], allowed: tuple[str, ...]) -> bool:
 def choose_columns(table: Table, settings: Settings) -> Roles:
     """Return the roles of the columns. A list has two of a start, an end and a duration, and a log has a time."""
     named = {role: _positions(table, settings[role]) for role in _ROLES if settings.get(role)}
-    finder = _Finder(table, settings, named)
+    finder = _Finder(table, named)
     times = finder.times()
     roles = {"server": named.get("server") or finder.server(times), **times}
-    roles |= {role: named[role] for role in ("state", "fault") if role in named}
+    roles |= {role: named[role] for role in ("state", "fault", "ignore") if role in named}
     length, number = table.shortest
-    if lacking := [role for role, columns in roles.items() if max(columns) >= length]:
+    if lacking := [role for role, columns in roles.items() if max(columns) >= length and role != "ignore"]:
         raise ValueError(f"Row {number} has no cell for the {lacking[0]}. Add one, even if it is empty.")
     if any(map(settings.get, ("state", "down", "up"))) and len(roles.get("state", ())) != 1:
         raise ValueError(f"`columns` needs a single column as the 'state'. {_listed(table)}")
@@ -97,7 +98,8 @@ def _positions(table: Table, names: list[object]) -> Columns:
 
 def _listed(table: Table) -> str:
     cells = table.header if any(table.header) or not table.rows else table.rows[0].cells
-    return f"The columns are {', '.join(f'{n} {shortened(cell, 40)!r}' for n, cell in enumerate(cells[:60], 1))}."
+    listed = ", ".join(f"{number} {shortened(cell, 40)!r}" for number, cell in enumerate(cells[:60], 1))
+    return f"The columns are {listed}." + f" {_UTF_8}" * (not listed.isascii())
 
 
 def durations(table: Table, columns: Iterable[int]) -> list[Columns]:
@@ -114,8 +116,8 @@ def durations(table: Table, columns: Iterable[int]) -> list[Columns]:
 class _Finder:
     """Finds the columns that the user hasn't named, by their headings and a sample of their cells."""
 
-    def __init__(self, table: Table, settings: Settings, named: Roles) -> None:
-        self.table, self.settings, self.named = table, settings, named
+    def __init__(self, table: Table, named: Roles) -> None:
+        self.table, self.named = table, named
         self.cells = [
             [row.cells[column] for row in table.sample if not has_no_value(row.cells[column])]
             for column in range(len(table.header))
@@ -149,12 +151,12 @@ class _Finder:
         columns = [c for c in sorted({*columns}) if not fits(headings.REASON, header[c])]
         dates = [column for column in columns if self._mostly(column, is_date)]
         if not dates:
-            flags = states.likely_columns(self.table, columns, has_ends=False)
+            flags = [c for c in columns if fits(headings.FLAG, header[c]) and {*self.cells[c]} <= {*states.FLAGS}]
             dates = [c for c in columns if c not in flags and self._may_count_hours(c)]
         dates += [
             c for c in columns if not self.cells[c] and not best([headings.NO_SERVER, *headings.SERVER], {c: header[c]})
         ]
-        bare = [column for column in dates if not any(re.search(r":|\d{9}|\dT\d", cell) for cell in self.cells[column])]
+        bare = [column for column in dates if not any(map(_HAS_CLOCK.search, self.cells[column]))]
         joined: list[Columns] = []
         for clock in columns:
             if self._mostly(clock, TIME_OF_DAY.fullmatch) and not best(headings.DURATION, {0: header[clock]}):
@@ -176,7 +178,8 @@ class _Finder:
             return found[0]
         names = " or ".join(repr(self._heading(each).strip() or each[-1] + 1) for each in found)
         cause = f"No heading says which column is the {role}. {_listed(self.table)} {_NUMBERING}"
-        cause = f"The {role} could be in the column {names}." if found and any(self.table.header) else cause
+        if found and any(self.table.header):
+            cause = f"The {role} could be in the column {names}." + f" {_UTF_8}" * (not names.isascii())
         raise Doubt(cause, [naming(self.table, **{role: each}) for each in found], "guess" if is_guess else "usual")
 
     def times(self) -> Roles:
@@ -212,27 +215,13 @@ class _Finder:
         return {"start": start, "end": self._one("end", rest[-1:] if self.is_plain else rest, not self.is_plain)}
 
     def _start(self, starts: list[Columns], others: list[Columns], has_lengths: bool) -> Columns:
-        """Return the start. An earlier time puts it in doubt, unless its heading is plainly the outage's start."""
+        """Return the start. Unless its heading is plainly the outage's, it may be that of some work on the outage."""
         if not starts and self.is_plain and others and not has_lengths:
             return others[-2:][0]
-        if not starts or "start" in self.named or fits(headings.START[0], self.candidates[starts[0]]):
-            return self._one("start", starts or others, is_guess=not starts)
-        if earlier := [each for each in others if each not in starts and self._is_earlier(each, starts[0])]:
-            return self._one("start", starts + earlier, is_guess=True)
-        if len(starts) > 1 and not fits(headings.START[1], self.candidates[starts[0]]):
-            starts = [each for each in starts if not any(self._is_earlier(other, each) for other in starts)] or starts
-        return self._one("start", starts)
-
-    def _is_earlier(self, columns: Columns, than: Columns) -> bool:
-        """Return whether some columns ever hold an earlier time than others, in a sample of the rows."""
-        for times in map(TimeFormat, self.settings.get("date_format", ["%d/%m", "%m/%d"])):
-            pairs = []
-            for row in self.table.sample:
-                with suppress(ValueError):
-                    pairs.append([times.read(" ".join(row.cells[c] for c in each)).hours for each in (columns, than)])
-            if pairs and not any(first < second for first, second in pairs):
-                return False
-        return bool(pairs)
+        heading = self.candidates[starts[0]] if starts and "start" not in self.named else ""
+        if fits(headings.START[1], heading) and not fits(headings.START[0], heading):
+            starts += best(headings.START, {each: self.candidates[each] for each in others if each not in starts})
+        return self._one("start", starts or others, is_guess=not starts)
 
     def _state(self, time: Columns) -> Columns:
         """Return the column that says whether a row of a log is a failure or a recovery."""
@@ -245,7 +234,7 @@ class _Finder:
         options += [naming(self.table, start=time, end=(c,)) for c in free if self._mostly(c, TIME_OF_DAY.fullmatch)]
         if "time" in self.named or not options:
             free = [c for c in free if not best(headings.SERVER, {c: self.table.header[c]})]
-            free = [c for c in states.possible_columns(self.table, free) if not self._mostly(c, is_host)]
+            free = [c for c in states.few_words(self.table, free) if not self._mostly(c, is_host)]
             options = [naming(self.table, time=time, state=(column,)) for column in free]
         cause = f"No heading says which column is the end, the duration or the state. {_listed(self.table)}"
         raise Doubt(f"{cause} {_NUMBERING}", options, "guess")

@@ -10,12 +10,12 @@ from __future__ import annotations
 import math
 from collections import defaultdict
 from collections.abc import Iterable, Iterator
-from itertools import pairwise
+from itertools import accumulate, pairwise
 from typing import NamedTuple
 
+from distlib._reading.doubts import Doubt, Settings
 from distlib.planning._outages import headings
 from distlib.planning._outages.columns import Columns, Roles, naming
-from distlib.planning._outages.doubts import Doubt, Settings
 from distlib.planning._outages.sources import Row, Table
 from distlib.planning._outages.states import UP
 
@@ -162,12 +162,8 @@ def _require_reminders(logs: list[list[Event]]) -> None:
 
 
 def _recovers_too_often(log: list[Event]) -> bool:
-    faults = int(log[0].is_failure)  # A server's first row may end an outage from before the log began.
-    for event in log[1:]:
-        faults += 1 if event.is_failure else -1
-        if faults < 0:
-            return True
-    return False
+    # A server's first row may end an outage from before the log began.
+    return min(accumulate((1 if event.is_failure else -1 for event in log[1:]), initial=int(log[0].is_failure))) < 0
 
 
 def _require_first_failures(logs: list[list[Event]], state: int, first_hours: float) -> None:

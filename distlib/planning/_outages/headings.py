@@ -6,7 +6,8 @@ import re
 from collections.abc import Mapping, Sequence
 from typing import TypeVar
 
-from distlib._reading.times import SECONDS, words_of
+from distlib._reading.times import ZONE, words_of
+from distlib._time_units import SECONDS
 
 Key = TypeVar("Key")
 
@@ -29,11 +30,12 @@ SERVER = ["server$", f"{_CATEGORY}.*{_HOST}s? ?(name|id)?s?$", f"{_CATEGORY}.*{_
 MAYBE_SERVER = f"{_CATEGORY}(.* )?{_THING}s?( ?(name|id))?$"
 NO_SERVER = rf"(?!{_CATEGORY})|.*\b(id|number|no|ref|key|ticket|incident|case|sev|severity|priority|code|user|by)\b"
 GROUP = "(.* )?(cluster|system|namespace|env|environment|rack|site|zone|region|dc|data ?cent(er|re))( name| id)?$"
-REASON = r".*\b(reason|cause|note|comment|description|summary|title|message|detail)s?$"
-STATE = "(.* )?(state|status|event|event type)$"
+REASON = r".*\b(reason|cause|category|note|comment|description|summary|title|message|detail)s?$"
+STATE = "(.* )?(state|status|event|event type|zustand|statut|état|estado|\\w*状态|事件|状態)$"
+VERDICT = f"{STATE}|(.* )?(severity|level|outcome|result)$"
 FLAG = "(is |probe )?(?:(up|online|available|healthy|reachable|ready|success)|down|offline|outage)$"
 FAULT = r".*\b(check|service|alert|alertname|alarm|trigger|problem|incident|fault|sensor|id|key|fingerprint)\b"
-ZONE = "(time ?zone|tz|utc offset)$"
+ZONES = "(time ?zone|tz|utc offset)$"
 DURATION = [
     "duration$",
     r"(?!.*\b(ack|respon|detect|engage))(.*(duration|dauer|durée|duración|时长|down ?time|\bto re(solve|pair|cover))|"
@@ -55,6 +57,14 @@ END = [
     r"(?!.*\b(start|begin|expected|estimated|planned|scheduled))(.*\b(end|resol|fixed|repaired|clear|mitigated|restor|recover))",
     r".*\b(end|closed|completed|restarted|rebooted)",
 ]
+_OF_A_TIME = re.compile(
+    f"{_STARTS}|ends?|ended|to|until|ende|bis|fin|fim|(结束|恢复|終了|復旧)\\w*|故障\\w*|up|online|back|came|stop(ped)?"
+    "|(finish|detect|trigger|fir|occurr|creat|open|report|rais|resolv|restor|recover|fix|repair|clear|clos|mitigat|complet"
+    "|restart|reboot|ack|acknowledg|announc|notifi|updat|modifi|assign|escalat|view|chang)(e|ed|y|ion)?|resolution"
+    "|first|last|alert|ticket|work|service|host|server|node|status|state|due|day|hour|custom|fields?|attributes|ausfall"
+    "|时间|日期"
+)
+"""The words that are understood in the heading of a time."""
 
 
 def words(text: str) -> str:
@@ -71,6 +81,13 @@ def core(heading: str) -> str:
     """Return the words of a heading that say which time it holds, such as 'start' for 'Outage start time (UTC)'."""
     spaced = re.sub(r"\b(start|begin|end|stop|time|date)(time|date|from\b|to\b)", r"\1 \2", _label(heading))
     return " ".join(word for word in spaced.split() if word not in _FILLERS)
+
+
+def zone_and_rest(heading: str) -> tuple[str, set[str]]:
+    """Return the zone in the heading of a time, and the words in it that aren't understood."""
+    zone = re.search(rf"(?<![A-Za-z\d]){ZONE}", heading)
+    rest = re.sub("[()]", " ", heading.replace(zone[0], " ") if zone else heading)
+    return zone[0] if zone else "", {word for word in core(rest).split() if not _OF_A_TIME.fullmatch(word)}
 
 
 def fits(pattern: str, heading: str) -> bool:

@@ -11,29 +11,22 @@ from functools import cache
 from itertools import accumulate, pairwise
 from typing import Any, NamedTuple
 
-from distlib._reading.times import unit_in
+from distlib._reading import times
+from distlib._reading.doubts import Choices, Doubt, Settings, Unsettled, settle
+from distlib._reading.times import Calendar, Moment, has_no_value, in_hours, is_date, unit_in
 from distlib.planning._outages import headings, names, states
 from distlib.planning._outages.columns import Columns, checked_settings, choose_columns, durations, naming
-from distlib.planning._outages.doubts import Doubt, Search, Settings
 from distlib.planning._outages.events import Event, Outage, pair_events
+from distlib.planning._outages.questions import Questions
 from distlib.planning._outages.replay import Fleet
 from distlib.planning._outages.sources import Row, Table, read_table
-from distlib.planning._outages.times import (
-    SPREADSHEET_DAYS,
-    TIME_OF_DAY,
-    TimeFormat,
-    duration_hours,
-    has_no_value,
-    is_date,
-    require_order_of_dates,
-)
 
+_SIDES = "start", "end"
 _LETTERS_OF_NAMES = 60
 _ROUNDING_HOURS = 1.01 / 60  # Durations are often given in whole minutes.
 _WEEK_HOURS = 7 * 24
 _STILL_DOWN = {"ongoing", "still down", "down", "problem", "firing"}
 _OPEN = {"open", "active", "triggered", *_STILL_DOWN}  # A ticket can stay open after its server has recovered.
-_CLOSED = {"closed", "resolved", "recovered", "fixed"}
 _EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
 
 
@@ -54,33 +47,34 @@ def read_history(
     replace_after_hours: float = 0,
 ) -> History:
     """Read a file, a data frame or an iterable, or raise a ValueError that says what is wrong or in doubt."""
-    _read_period(period, TimeFormat(date_format))  # A mistake in the period shouldn't wait for a long file.
+    _read_period(period, Calendar(date_format))  # A mistake in the period shouldn't wait for a long file.
     settings = checked_settings(columns or {}) | {"period": [*period]}
     settings |= {"date_format": [date_format]} if date_format else {}
     table = read_table(source)
 
-    def read(settings: Settings) -> tuple[History, Hashable]:
-        history = _Reading(table, settings).history(servers)
+    def read(choices: Choices) -> tuple[History, Hashable]:
+        history = _Reading(table, {**choices.given}).history(servers)
         return history, history.fleet.fingerprint(replace_after_hours)
 
-    return Search(read, limit=200 if len(table.rows) <= 50_000 else 4).settle(settings)
+    try:
+        return settle(read, settings, most_readings=min(200, max(6, 1_000_000 // (len(table.rows) + 1))))
+    except Unsettled as error:
+        raise Questions(error.doubts, settings) from None
 
 
-def _read_period(period: Any, times: TimeFormat) -> tuple[float, float, bool]:
+def _read_period(period: Any, calendar: Calendar) -> tuple[float, float, bool]:
     """Return the period's first and last hour, and whether it is given in dates."""
     if isinstance(period, str) or not hasattr(period, "__len__") or len(period) != 2:
         raise ValueError(f"`period` must be a start and an end, such as ['2025-01-01', '2026-01-01'], got {period!r}")
     try:
         # A date format such as %H%M would also match a number of hours.
-        first, last = (
-            (TimeFormat(None, times.unit_hours) if isinstance(time, int | float) else times).read(str(time).strip())
-            for time in period
-        )
-    except ValueError as reason:
+        calendars = (Calendar(None, calendar.unit_hours) if isinstance(t, int | float) else calendar for t in period)
+        first, last = (each.read(str(time).strip()) for each, time in zip(calendars, period, strict=True))
+    except (ValueError, Doubt) as reason:
         raise ValueError(f"`period` is {period!r}: {reason}") from None
-    if last.hours <= first.hours:
+    if in_hours(last) <= in_hours(first):
         raise ValueError(f"`period` must end after it starts, got {period!r}")
-    return first.hours, last.hours, first.is_date
+    return in_hours(first), in_hours(last), isinstance(first, Moment)
 
 
 def _text(row: Row, columns: Columns) -> str:
@@ -99,18 +93,20 @@ class _Reading:
         self.unused = [c for c in range(len(table.header)) if not any(c in columns for columns in roles.values())]
         self.time_columns = [roles[role] for role in ("time", "start", "end") if role in roles]
         for row in table.sample if "date_format" not in settings else ():
-            require_order_of_dates(row.number, _text(row, self.time_columns[0]))
+            times.require_order_of_dates(row.number, _text(row, self.time_columns[0]))
 
         unit = settings.get("time_unit") or ("duration" not in roles and settings.get("unit"))
         self.is_unit_given = bool(unit)
         self.heading_unit_hours = self._unit_hours(None, self.time_columns[0])
         unit_hours = self._unit_hours(unit, self.time_columns[0]) or 1.0
         date_format = settings.get("date_format", [None])[0]
-        self.first, self.last, self.has_dates = _read_period(settings["period"], TimeFormat(date_format, unit_hours))
-        self.times = TimeFormat(date_format, None if self.has_dates and not unit else unit_hours)
-        self.zone_columns = [column for column in self.unused if headings.fits(headings.ZONE, table.header[column])]
-        self.offsets: dict[str | None, int] = {}  # the first row with each
-        self.duration_hours = cache(duration_hours)
+        self.first, self.last, self.has_dates = _read_period(settings["period"], Calendar(date_format, unit_hours))
+        self.calendar = Calendar(date_format, None if self.has_dates and not unit else unit_hours)
+        self.zone_columns = [column for column in self.unused if headings.fits(headings.ZONES, table.header[column])]
+        self.zones = self._zones_in_headings()
+        self.offsets: dict[str, int] = {}  # the first row with each zone, or with none
+        self.days: dict[bool, Row] = {}  # the first row whose first time has a time of day, and the first without
+        self.duration_hours = cache(lambda text, unit: float(times.read_duration(text, unit and unit * 3600)) / 3600)
         self.duration_unit_hours = self._unit_hours(settings.get("unit"), roles.get("duration", ()))
         self.servers = names.Servers(table, roles["server"], settings)
         self.skipped: Counter[str] = Counter()
@@ -120,6 +116,20 @@ class _Reading:
         seconds = unit_in(re.sub("(?i)mm:ss", "min", re.sub("(?i)hh:mm", "h", text)))
         return seconds and seconds / 3600
 
+    def _zones_in_headings(self) -> dict[str, str]:
+        """Return the zone that the heading of each time names. What else it says must be understood, or be shared."""
+        roles = [role for role in ("time", "start", "end") if role in self.roles]
+        texts = [" ".join(self.table.header[column] for column in self.roles[role]) for role in roles]
+        zones, rests = zip(*map(headings.zone_and_rest, texts), strict=True)
+        if rests[0] != rests[-1] and self.has_dates and not self.settings.keys() & {"start", "end", "zone"}:
+            raise Doubt(
+                f"The headings {texts} have words that aren't understood: {states.listed(rests[0] ^ rests[-1])}. Write "
+                "a time zone like (Europe/Berlin), save a misprinted file as UTF-8, or else name the columns.",
+                [naming(self.table, **{role: self.roles[role] for role in roles})],
+                "guess",
+            )
+        return dict(zip(roles, zones, strict=True))
+
     def history(self, servers: int) -> History:
         """Return the history, or raise a ValueError if the rows don't fit the settings."""
         hosts = self.servers.hosts
@@ -128,10 +138,11 @@ class _Reading:
         if hosts:
             found = [outage._replace(server=hosts.get(outage.server, outage.server)) for outage in found]
         self._require_one_zone()
+        self._require_known_times()
+        if self.settings.get("state") != []:
+            self._require_only_outages(found)
         forgotten = []
         if not self.is_log:
-            if "state" not in self.settings:
-                self._require_list_of_outages(found)
             self._require_matching_durations(found)
             self._require_times_of_day(found)
             forgotten = self._forgotten_ends(found)
@@ -160,6 +171,8 @@ class _Reading:
             summary.append(("rows outside the period", f"{len(outside):,}, such as row {min(outside)}"))
         if forgotten:
             summary.append(("skipped without an end", f"{len(forgotten):,}, such as row {forgotten[0].row.number}"))
+        if left_out := self.table.left_out:
+            summary.append(("titles, notes and totals", f"{len(left_out):,} left out, such as row {left_out[-1]}"))
         if self.skipped:
             said = states.listed(self.skipped)
             summary.append(("rows that aren't outages", f"{self.skipped.total():,}, which say {said}"))
@@ -180,7 +193,7 @@ class _Reading:
                 continue
             try:
                 if self.is_log and state is not None:
-                    hours = self._hours(row, _text(row, self.roles["time"]))
+                    hours = in_hours(self._time(row, "time"))
                     events += [Event(row, name, hours, row.cells[state] in down) for name in self.servers.of(row)]
                 else:
                     span = self._span(row)
@@ -190,23 +203,30 @@ class _Reading:
             except Doubt as doubt:
                 raise Doubt(f"Row {row.number}: {doubt.cause}", doubt.options, doubt.kind) from None
         if backwards := [outage.row for outage in outages if outage.end_hours < outage.start_hours]:
-            problem = f"{backwards[0]}: It ends before it starts. Leave the end empty if the outage is ongoing."
-            if "end" in self.roles and "start" not in self.settings and len(backwards) == len(outages) > 1:
-                raise Doubt(problem, [naming(self.table, start=self.roles["end"], end=self.roles["start"])], "guess")
-            raise ValueError(problem)
+            advice = "Leave the end empty if the outage is ongoing, or name the 'start' and the 'end' in `columns`."
+            raise ValueError(f"{backwards[0]}: It ends before it starts. {advice}")
         return events, outages
 
-    def _hours(self, row: Row, text: str) -> float:
-        zones = self.settings.get("zone") or [row.cells[column] for column in self.zone_columns]
-        time = self.times.read(text, str(zones[0]) if zones else "")
-        self.offsets.setdefault(time.zone, row.number)
-        return time.hours
+    def _time(self, row: Row, role: str, start: Moment | None = None) -> Moment | float:
+        """Return one of a row's times. If it is only a time of day, it has the date and the zone of the `start`."""
+        text, headed = _text(row, self.roles[role]), self.zones[role]
+        given = [*self.settings.get("zone", []), *(row.cells[column] for column in self.zone_columns)]
+        zones = [*given, headed] if headed.upper() in times.AMBIGUOUS_ZONES else [headed, *given]
+        zone = str(next(filter(None, [*zones, *self.zones.values()]), ""))
+        if start:
+            return self.calendar.read(f"{start.day} {text}", zone or start.zone)
+        time = self.calendar.read(text, zone)
+        if isinstance(time, Moment) and time.has_clock and (time.zone or not zone):
+            self.offsets.setdefault(time.zone, row.number)
+        return time
 
     def _span(self, row: Row) -> tuple[float, float]:
         """Return a row's start and end, in hours."""
         roles = self.roles
-        first, second = _text(row, self.time_columns[0]), _text(row, roles.get("duration") or roles["end"])
-        hours = self._hours(row, first)
+        first = self._time(row, "start" if "start" in roles else "end")
+        hours, second = in_hours(first), _text(row, roles.get("duration") or roles["end"])
+        if isinstance(first, Moment) and self.first <= hours:
+            self.days.setdefault(first.has_clock, row)
         if has_no_value(second) or (second == "0" and self.has_dates and "duration" not in roles):
             if "start" not in roles:
                 raise ValueError("It has an end, but no duration. Fill it in.")
@@ -214,75 +234,93 @@ class _Reading:
         if "duration" in roles:
             length = self.duration_hours(second, self.duration_unit_hours)
             return (hours, hours + length) if "start" in roles else (hours - length, hours)
-        day = TIME_OF_DAY.fullmatch(second) and re.match(r"(.+?)[ T]\d\d?[:h]\d\d", first)
-        end = self._hours(row, f"{day[1]} {second}" if day else second)
-        passes_midnight = end < hours and bool(day or roles["end"][0] == roles["start"][0])  # The two share a date.
-        return hours, end + 24 * passes_midnight
+        start = first if isinstance(first, Moment) and times.TIME_OF_DAY.fullmatch(second) else None
+        end = self._time(row, "end", start)
+        if isinstance(end, Moment) and not end.has_clock:
+            if "last_day" not in self.settings:
+                cause = f"The end {second!r} has no time of day. The 'last_day' may be 'included' or 'excluded'."
+                raise Doubt(cause, [{"last_day": [word]} for word in ("excluded", "included")], "equal")
+            if self.settings["last_day"] == ["excluded"] and in_hours(end) == hours:
+                raise ValueError("It ends on the day on which it starts, so the 'last_day' can't be 'excluded'.")
+            return hours, in_hours(end) + 24 * (self.settings["last_day"] == ["included"])
+        shares_date = start or roles["end"][0] == roles["start"][0]
+        return hours, in_hours(end) + 24 * bool(shares_date and in_hours(end) < hours)
 
     # ---- Doubts that the rows raise ----
 
     def _require_one_zone(self) -> None:
-        offsets = [offset for offset in self.offsets if offset and offset != "+00:00"]
-        if offsets and "" in self.offsets and "zone" not in self.settings and not self.zone_columns:
+        if (offsets := [offset for offset in self.offsets if offset]) and "" in self.offsets:
             raise Doubt(
                 f"Row {self.offsets['']} has a time without a zone, but row {self.offsets[offsets[0]]} is in "
                 f"{offsets[0]}. The 'zone' applies to such times, and can also be a name such as Europe/Berlin.",
                 [{"zone": [zone]} for zone in ("UTC", *offsets[:3])],
+                "guess",
             )
 
-    def _require_list_of_outages(self, outages: list[Outage]) -> None:
-        """Raise a doubt if some rows may be times at which a server was up, or recoveries, instead of outages."""
-        table, has_ends = self.table, "end" in self.roles
-        likely = states.likely_columns(table, self.unused, has_ends)
-        possible = states.possible_columns(table, self.unused)
-        ordered = sorted(outages, key=lambda outage: outage[1:]) if likely or possible else []
+    def _require_known_times(self) -> None:
+        """Raise a doubt if an unused column has times, and a heading that doesn't say what they are."""
+        table, free = self.table, [role for role in self.zones if role not in self.settings]
+        for column in self.unused if free and self.has_dates else ():
+            heading, cells = table.header[column], [row.cells[column] for row in table.sample if row.cells[column]]
+            is_note = headings.fits(f"{headings.REASON}|.*\\b(id|number)$", heading)
+            if cells and all(map(is_date, cells)) and headings.zone_and_rest(heading)[1] and not is_note:
+                options = [self._ignoring(column), *(naming(table, **{role: (column,)}) for role in free)]
+                raise Doubt(f"The column {heading!r} has times, which could be the {' or the '.join(free)}.", options)
+
+    def _ignoring(self, column: int) -> Settings:
+        return naming(self.table, ignore=(*self.roles.get("ignore", ()), column))
+
+    def _require_only_outages(self, outages: list[Outage]) -> None:
+        """Raise a doubt if an unused column of states shows that some rows may be no outages."""
+        table = self.table
+        columns = [column for column in self.unused if not headings.fits(headings.REASON, table.header[column])]
+        ordered = sorted(outages, key=lambda outage: outage[1:]) if columns else []
         pairs = [(first, second) for first, second in pairwise(ordered) if first.server == second.server]
+        has_ends = "end" in self.roles
+        # If rows follow on from each other, as a monitor's states do, any column may say in which ones a server is up.
         links = sum(_follows_on(*pair) or (not has_ends and _has_no_length(pair[0])) for pair in pairs)
-        options: list[Settings] = []
-        for column in likely or (possible if links > max(1, len(pairs) * (0.9 if has_ends else 0.4)) else []):
-            options += self._readings_of_states(column, ordered, pairs)
-        if options:
-            column = next(column for column in self.unused if options[-1]["state"] == [table.name(column)])
-            said = table.counts(column)
-            up = [state for state in said if not states.says_down(state, table.header[column])]
-            raise Doubt(
-                f"Row {table.first_row(column, up or said)}: the column {table.name(column)!r} says "
-                f"{states.listed(said)}, so some rows may be no outages. Every row counts if the 'state' is [], and "
-                "otherwise those that say down. With a 'time', the rows are failures and recoveries.",
-                options if len(options) == 1 else [{"state": []}, *filter(lambda each: each["state"], options)],
-            )
-        if not has_ends and "start" not in self.settings and states.are_all_recoveries(table, self.unused):
-            choices = [{role: self.roles["start"], "duration": self.roles["duration"]} for role in ("start", "end")]
-            cause = "Every row says that its server is up, so its time could be the outage's start or its end."
-            raise Doubt(cause, [naming(table, **choice) for choice in choices])
-        states.require_only_outages(table, self.unused)
+        is_chain = "state" not in self.roles and links > max(1, len(pairs) * (0.9 if has_ends else 0.4))
+        found = [column for column in columns if states.holds_states(table, column)]
+        for column in found or [c for c in states.few_words(table, columns * is_chain) if 1 < len(table.counts(c)) < 4]:
+            self._require_states_of_outages(column, ordered, pairs)
 
-    def _readings_of_states(
+    def _require_states_of_outages(
         self, column: int, outages: list[Outage], pairs: list[tuple[Outage, Outage]]
-    ) -> Iterator[Settings]:
-        """Yield the plausible readings of a column of states, given each two successive rows of one server."""
-        meaning = {state: states.says_down(state, self.table.header[column]) for state in self.table.counts(column)}
-        up = sorted(state for state in meaning if meaning[state] is False)
-        as_list = naming(self.table, state=(column,)) | ({"up": up} if up else {})
-        can_be_log = not self.settings.keys() & {"start", "duration"} and "end" not in self.roles
-        as_log = naming(self.table, time=self.time_columns[0], state=(column,))
-        changes = {
-            wanted: [pair for pair in pairs if tuple(meaning[each.row.cells[column]] for each in pair) == wanted]
-            for wanted in ((True, False), (False, True))
-        }
-        recoveries, evidence = changes[True, False], changes[True, False] or changes[False, True]
-        failures = [outage for outage in outages if meaning[outage.row.cells[column]]]
-        is_paired = 2 * len(recoveries) > len(outages) - len(failures)
-        is_ticket = up and states.UP.isdisjoint(map(headings.words, up)) and not up[0].isdigit()
-        if evidence and sum(_follows_on(*pair) for pair in evidence) >= 0.9 * len(evidence):
-            yield as_list
-        elif can_be_log and is_paired and all(map(_has_no_length, failures)):
-            yield as_log
-        elif not (is_ticket and not is_paired):
-            yield {"state": []}
-            yield as_list
-            if can_be_log:
-                yield as_log
+    ) -> None:
+        """Raise a doubt with the plausible readings of one column, given each two successive rows of one server."""
+        table, heading, is_free = self.table, self.table.header[column], "state" not in self.roles
+        said = {state: states.says_down(state, heading) for state in {outage.row.cells[column] for outage in outages}}
+        unknown = {state for state in said if not states.is_understood(state, heading)}
+        up = {state for state in said if said[state] is False and is_free}
+        changes = [pair for pair in pairs if {said[each.row.cells[column]] for each in pair} == {True, False}]
+        ends = [pair for pair in changes if pair[1].row.cells[column] in up]
+        is_paired = "end" not in self.roles and 2 * len(ends) > sum(each.row.cells[column] in up for each in outages)
+        if len(said) == len(up) == 1 and headings.fits("event|state", heading) and self._can_be_log():
+            options = [
+                naming(table, **{role: self.time_columns[0]}, duration=self.roles["duration"]) for role in _SIDES
+            ]
+            raise Doubt("Every row says that its server is up, so its time could be its start or its end.", options)
+        is_state = any(headings.words(state) in {*states.UP, *states.FLAGS} for state in up)  # and no closed ticket's
+        are_intervals = changes and sum(_follows_on(*pair) for pair in ends or changes) >= 0.9 * len(ends or changes)
+        if not (unclear := unknown | (up if len(said) > 1 and (is_state or is_paired or are_intervals) else set())):
+            return
+        cause = f"Row {table.first_row(column, unclear)}: the column {table.name(column)!r} says "
+        cause += f"{states.listed(unclear)}, so some rows may be no outages. Every row counts if you 'ignore' it."
+        down, state = said.keys() - unclear, naming(table, state=(column,))
+        if not is_free or len(said) == 1 or len(unknown) > 10:
+            raise Doubt(f"{cause} Delete any that shouldn't.", [self._ignoring(column)], "guess")
+        others = [set(), *({each} for each in sorted(unknown) if len(unknown) < 4 and len(unclear) > 1)]
+        as_list = [state | {"down": sorted(down | more)} for more in others if down | more]
+        as_log = [state | naming(table, time=self.time_columns[0])] * self._can_be_log()
+        are_instants = all(_has_no_length(outage) for outage in outages if said[outage.row.cells[column]])
+        is_known = all(states.NOT_MONITORED.fullmatch(headings.words(each)) for each in unknown)
+        if is_known and (are_intervals or (as_log and is_paired and are_instants)):
+            raise Doubt(cause, as_list[:1] if are_intervals else as_log)
+        cause += " Otherwise only the states in 'down' count. With a 'time', the rows are failures and recoveries."
+        raise Doubt(cause, [self._ignoring(column), *as_list, *as_log * bool(up or not down)])
+
+    def _can_be_log(self) -> bool:
+        return not self.settings.keys() & {"start", "duration"} and self.roles.keys() >= {"start", "duration"}
 
     def _require_matching_durations(self, outages: list[Outage]) -> None:
         """Raise a doubt if an unused column of durations contradicts an end."""
@@ -300,21 +338,22 @@ class _Reading:
                     raise Doubt(f"Row {row.number}: the duration contradicts the end.", options)
 
     def _require_times_of_day(self, outages: list[Outage]) -> None:
-        """Raise a doubt if two outages may overlap only because each is taken to begin at midnight."""
-        if "start" in self.settings or not self.has_dates or not {"start", "duration"} <= self.roles.keys():
+        """Raise a ValueError if an outage would begin at midnight only because its time of day is missing."""
+        if "start" in self.settings or not (row := self.days.get(False)):
             return
-        days: dict[float, Row] = {}
-        for row, _, start, end in outages:
-            is_bare = (
-                start % 24 == 0 and end - start < 24 and not re.search(r":|\d{9}", _text(row, self.roles["start"]))
-            )
-            if is_bare and (other := days.setdefault(start, row)).cells != row.cells:
-                raise Doubt(
-                    f"Rows {other.number} and {row.number} have one date and no time of day, so they may not overlap. "
-                    "Add the times, or name the 'start' to let every outage begin at midnight.",
-                    [naming(self.table, start=self.roles["start"])],
-                    "guess",
-                )
+        table, problem = self.table, "has a date without a time of day, although other rows have one"
+        clocks = [
+            c for c in self.unused if re.search("(?i)time|zeit|heure|hora|时间", table.header[c]) and row.cells[c]
+        ]
+        if clocks := [c for c in clocks if (c,) not in durations(table, [c]) and c not in self.zone_columns]:
+            problem = f"has no time of day, unless it is {row.cells[clocks[0]]!r}"
+        elif True not in self.days:
+            short = {(start, each.number): each for each, _, start, end in outages if end - start < 24}
+            pairs = ((short[one], short[other]) for one, other in pairwise(sorted(short)) if one[0] == other[0])
+            if not (pair := next((pair for pair in pairs if pair[0].cells != pair[1].cells), None)):
+                return
+            row, problem = pair[0], f"has the date of row {pair[1].number} and no time of day, so they may not overlap"
+        raise ValueError(f"Row {row.number} {problem}. Write each start like 2025-03-01 14:30.")
 
     def _forgotten_ends(self, outages: list[Outage]) -> list[Outage]:
         """Return the outages to skip: those without an end that may be over, if the user says that they are."""
@@ -328,7 +367,8 @@ class _Reading:
         for outage in endless:
             said = {cell.lower() for cell in outage.row.cells}
             has_length = any(re.search("[1-9]", _text(outage.row, each)) for each in lengths) and not said & _OPEN
-            if has_length or said & _CLOSED or any(is_date(outage.row.cells[column]) for column in other_ends):
+            is_over = any(states.says_down(cell) is False for cell in outage.row.cells)
+            if has_length or is_over or any(is_date(outage.row.cells[column]) for column in other_ends):
                 evidence.append((outage, "the rest of the row"))
             elif _last_time(latest[outage.server]) > outage.start_hours:
                 evidence.append((outage, f"row {latest[outage.server].row.number}"))
@@ -352,7 +392,10 @@ class _Reading:
         hours: Settings = {"time_unit": ["h"]}
         days: Settings = {"time_unit": ["days"]}
         row = outages[0].row.number
-        if SPREADSHEET_DAYS[0] <= self.first < self.last < SPREADSHEET_DAYS[1] and not self.heading_unit_hours:
+        if (
+            times.SPREADSHEET_DAYS[0] <= self.first < self.last < times.SPREADSHEET_DAYS[1]
+            and not self.heading_unit_hours
+        ):
             raise Doubt(f"Row {row}: the times could be hours, or a spreadsheet's day numbers.", [hours, days])
         if not self.last / 1000 < max(map(_last_time, outages)) <= self.last / 20:
             return
@@ -370,7 +413,7 @@ class _Reading:
 
     def _columns_used(self) -> str:
         parts = []
-        for role, columns in self.roles.items():
+        for role, columns in (each for each in self.roles.items() if each[0] != "ignore"):
             separator = " and " if role == "server" and not self.servers.are_joined else " + "
             parts.append(separator.join(self.table.header[column] or str(column + 1) for column in columns))
         return ", ".join(parts)

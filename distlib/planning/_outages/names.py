@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import ast
+import math
 import re
 import unicodedata
 from collections import Counter, defaultdict
@@ -11,9 +12,9 @@ from contextlib import suppress
 from functools import cache
 from itertools import pairwise, product
 
+from distlib._reading.doubts import Doubt, Settings
 from distlib.planning._outages import headings
-from distlib.planning._outages.doubts import Doubt, Settings
-from distlib.planning._outages.sources import Row, Table
+from distlib.planning._outages.sources import MAX_ROWS, Row, Table
 from distlib.planning._places import is_typo
 
 JOINS = ("joined", "separate")
@@ -24,8 +25,7 @@ _TERMINAL_COLOUR = re.compile(r"\x1b\[[\d;]*m")
 _PLACEHOLDERS = {"", "-", "none", "null", "nan", "<na>", "n/a", "\\n"}
 _CONJUNCTIONS = {"and", "&", "+", "/"}
 _BRACKETS = re.compile(r"[(\[{（][^()\[\]{}（）]*[)\]}）]")
-_SEPARATORS = {"whole": "(?!)", "commas": r"[,;|\r\n]", "spaces": r"[,;|\r\n]|\s(?![\s\0])"}
-_LABELLED = re.compile(r"([^()\[\]]+)(?:\(|\s\[)([^()\[\]]+)[)\]][^()\[\]]*")
+_SEPARATORS = {"whole": "(?!)", "commas": r"[,;|\r\n、，；]", "spaces": r"[,;|\r\n、，；]|\s(?![\s\0])"}
 _RANGE = re.compile(r"(.*\D)(\d+) ?(?:-|–|\.\.|to) ?(\1)?(\d+)")
 _HOST_LIST = re.compile(r"([^\s\[]+)\[(\d+(?:(?:-|, ?)\d+)*)\](\S*)")  # as Slurm writes it
 _SLASH = re.compile(" ?[/+&] ?")
@@ -47,9 +47,13 @@ class Servers:
         self.hosts = _hosts_by_name(settings.get("same_host", []))
         self._names = cache(self._names_in_cells)
         rows: dict[str, int] = {}
+        counts, outages = Counter(map(self._cells, table.rows)), 0
         for cells, number in {self._cells(row): row.number for row in reversed(table.rows)}.items():
             with suppress(ValueError):  # A row that is skipped needs no name.
                 rows |= {name: min(number, rows.get(name, number)) for name in self._names(cells)}
+                outages += counts[cells] * len(self._names(cells))
+            if outages > MAX_ROWS + len(table.rows):
+                raise ValueError(f"The lists and ranges of servers add over {MAX_ROWS:,} outages. Keep fewer of them.")
         self._require_whole_names(rows)
         if "same_host" not in settings and (groups := _similar_names(rows)):
             raise Doubt(
@@ -70,6 +74,8 @@ class Servers:
         if self.are_joined:
             while len(names_by_cell) > 1 and not names_by_cell[-1]:  # A cluster of one machine needs no node's number.
                 names_by_cell.pop()
+            if math.prod(map(len, names_by_cell)) > _LONGEST_RANGE:
+                raise ValueError(f"A row can have at most {_LONGEST_RANGE:,} servers.")
             names = {"/".join(parts) for parts in product(*(each or [""] for each in names_by_cell))} - {""}
         else:
             names = {name for each in names_by_cell for name in each}
@@ -105,11 +111,11 @@ class Servers:
         raise Doubt(cause, [{"names": [*self._chosen, word]} for word in JOINS])
 
     def _require_commas(self) -> None:
-        """Raise a doubt if some cells suggest other ways to split them than at commas."""
+        """Raise a doubt unless every cell is a name like the others, or a list of such names with commas between."""
         found = [(column, *each) for column in self._columns for each in _other_splits(self._table.counts(column))]
         doubtful = {split: (column, cell) for column, split, cell, is_plain in reversed(found) if not is_plain}
         plain = sorted({split for _, split, _, _ in found} - doubtful.keys())
-        extras = sorted(doubtful.keys() - {"whole"})
+        extras = sorted(doubtful.keys() - {"whole", "commas"})
         choices = [plain or ["commas"], *([*plain, split] for split in extras)]
         choices += [plain + extras] * (len(extras) > 1) + [["whole"]] * ("whole" in doubtful)
         causes = [
@@ -117,8 +123,11 @@ class Servers:
             for column, cell in dict.fromkeys(doubtful.values())
         ]
         advice = "The 'names' are kept 'whole', or split at 'commas', and also at 'spaces', 'slashes' or 'ranges'."
+        if "commas" in doubtful:
+            advice = "List several with commas between, and save a misprinted file as UTF-8. If it is one server:"
         if found:
-            raise Doubt(" ".join([*causes, advice]), [{"names": [*self._chosen, *choice]} for choice in choices])
+            options = [{"names": [*self._chosen, *choice]} for choice in choices]
+            raise Doubt(" ".join([*causes, advice]), options, "guess" if "commas" in doubtful else "usual")
 
     def _require_whole_names(self, rows: dict[str, int]) -> None:
         """Refuse a name that lacks a part that others have, or that seems to be misspelt in "same_host"."""
@@ -168,19 +177,10 @@ def _items(cell: str, split: str) -> list[str]:
             cell = cell[1:-1]
     cuts = [-1, *(match.start() for match in re.finditer(_SEPARATORS[split], _hide_brackets(cell))), len(cell)]
     items = [cell[before + 1 : after].strip() for before, after in pairwise(cuts)]
-    items = [name for item in items for name in ([item] if split == "whole" else _members(item))]
+    for item in items if split != "whole" else ():
+        if (group := re.search(r"[(\[](.*,.*)[)\]]", item)) and all(map(is_host, re.split(", ?", group[1].lower()))):
+            raise ValueError(f"{item!r} may be several servers. List them without brackets, or keep 'names' 'whole'.")
     return [item for item in items if item and not (split == "spaces" and item.lower() in _CONJUNCTIONS)]
-
-
-def _members(item: str) -> list[str]:
-    """Return the servers in a group such as ``Rack 4 (db1, db2)``, or else the item, such as ``db1 (primary, eu)``."""
-    if match := _LABELLED.fullmatch(item.lower()):
-        members = [member.strip() for member in re.split(_SEPARATORS["commas"], match[2])]
-        is_group = not _HOST_NAME.search(match[1]) and all(re.fullmatch(r"[\w.:-]+", member) for member in members)
-        are_alike = len({*map(_stem, members)}) == 1 and _stem(members[0])
-        if len(members) > 1 and (is_group or are_alike or all(map(is_host, members))):
-            return members
-    return [item]
 
 
 def is_host(name: str) -> bool:
@@ -200,34 +200,32 @@ def _stem(name: str) -> str:
 
 
 def _other_splits(cells: Collection[str]) -> Iterator[tuple[str, str, bool]]:
-    """Yield each alternative to splitting a column at commas, a cell that suggests it, and whether that is certain."""
-    lists = {cell: _items(cell.lower(), "commas") for cell in cells}
-    stems = {cell: {*map(_stem, names)} for cell, names in lists.items()}
-    known = {stem for alike in stems.values() if len(alike) == 1 for stem in alike}
-    listed = {name for names in lists.values() for name in names}
+    """Yield each way to split an unusual cell, that cell, and whether the way is certain. "commas" stands for none."""
+    lists = {cell: _items(_TERMINAL_COLOUR.sub("", cell).lower(), "commas") for cell in cells}
+    listed = {name for names in lists.values() for name in names} - _PLACEHOLDERS
+    known = {_stem(names[0]) for names in lists.values() if len({*map(_stem, names)}) == 1}
+    words = {name: re.findall(r"[\w.:\u0300-\u036f-]+", _BRACKETS.sub("", name.split("://")[-1])) for name in listed}
+    are_phrases = 2 * sum(len(parts) > 1 for parts in words.values()) > len(listed)
+    unnumbered = [name for name in listed if not re.search(r"\d", name) and not is_host(name)]
     prefixes = {name.rstrip("0123456789") for name in listed}
     for cell, names in lists.items():
         if len(_items(cell, "whole")) > 1:  # A list of quoted names leaves no doubt.
             continue
-        is_plain_list = stems[cell] <= known or all(map(is_host, names))
-        is_in_brackets = cell[:1] not in "[{(" and any(
-            name.partition("[")[0] not in _hide_brackets(cell.lower()) for name in names
-        )
-        if len(names) > 1 and (not is_plain_list or is_in_brackets):
+        if len(names) > 1 and not ({*map(_stem, names)} <= known or all(map(is_host, names))):
             yield "whole", cell, False
-        for name in names:
+            continue
+        for name in listed.intersection(names):
+            parts = [part for part in words[name] if part not in _CONJUNCTIONS]
+            pieces = {*re.findall(r"[a-z\d.:-]+", name), *re.split(r"[-_]", name)} - {name, name.partition(" (")[0]}
+            holds_others = pieces & listed or sum(map(is_host, pieces)) > 1 + name.count("-")
             if (found := _RANGE.fullmatch(name)) and (found[3] or found[1] in prefixes):
                 yield "ranges", cell, False
-                continue
-            split = "slashes" if _SLASH.search(name) and " " not in _SLASH.sub("", name) else "spaces"
-            parts = _SLASH.split(name) if split == "slashes" else _items(name, "spaces")
-            hosts = [part for part in parts if _HOST_NAME.match(part) or _stem(part) in known]
-            is_pair = len(parts) == 2 and name.split()[1:-1] in (["and"], ["&"], ["+"])
-            is_listed = len(parts) > 1 and (not listed.isdisjoint(parts) if split == "spaces" else {*parts} <= listed)
-            are_hosts = len(hosts) > 1 and (split == "spaces" or not known.isdisjoint(map(_stem, parts)))
-            are_alike = len({*map(_stem, parts)}) == 1 < len(parts) and all(map(is_host, parts))
-            if are_hosts or is_pair or is_listed or are_alike:
-                yield split, cell, are_alike or ({*parts} <= listed and all(map(is_host, parts)))
+            elif len(parts) > 1 and (all(map(is_host, parts)) or {*parts} <= listed or parts != words[name]):
+                split = "spaces" if " " in _SLASH.sub("", name) else "slashes" if _SLASH.search(name) else "commas"
+                is_plain = all(map(is_host, parts)) and ({*parts} <= listed or len({*map(_stem, parts)}) == 1)
+                yield split, cell, is_plain and split != "commas"
+            elif holds_others or (len(parts) > 1 and not are_phrases) or (unnumbered == [name] and len(listed) > 2):
+                yield "commas", cell, False
 
 
 def _similar_names(servers: Collection[str]) -> list[list[str]]:

@@ -9,7 +9,6 @@ from os import PathLike
 from typing import TYPE_CHECKING, Any
 
 import distlib
-from distlib.planning._outages.history import read_history
 from distlib.planning._outages.replay import Group
 from distlib.planning._units import rounded
 
@@ -121,7 +120,7 @@ def replay_outages(
     replace_after_hours : float
         How long a member is down before a spare has taken its place.
     columns : dict, optional
-        Needed only for what is in doubt, in which case the error offers a value for each reading. It maps "server",
+        Needed only for what is in doubt, in which case the error offers a value for each answer. It maps "server",
         "start", "end" and "duration", or a log's "time" and "state", to a heading, a column's number counted from 1, or
         a list of columns to join. The guide to the planning command lists the other keys.
     date_format : str, optional
@@ -152,6 +151,8 @@ def replay_outages(
     >>> round(result.minutes_per_year), round(result.replacement_minutes_per_year)
     (480, 0)
     """
+    from distlib.planning._outages.history import read_history  # The calculator needs this module, but reads no files.
+
     replicas = _whole_number("replicas", replicas, _MAX_SERVERS)
     servers = _whole_number("servers", servers, _MAX_SERVERS, lowest=replicas)
     samples = _whole_number("samples", samples, _MAX_SAMPLES)

@@ -6,7 +6,7 @@ from typing import Any
 
 from distlib.planning import _units
 from distlib.planning._files import InputError
-from distlib.planning._outages.doubts import Unsettled
+from distlib.planning._outages.questions import Questions
 from distlib.planning._outages.result import OutageReplay, replay_outages
 from distlib.planning._toml import Entry, as_toml
 
@@ -32,7 +32,7 @@ def replay_table(table: Entry, replicas: int, quorum: int) -> OutageReplay:
         return replay_outages(path, period, servers=servers, replicas=replicas, quorum=quorum, **options)
     except InputError:
         raise
-    except Unsettled as error:
+    except Questions as error:
         raise InputError(path, error.describe(as_toml, "Under [outages], put")) from None
     except ValueError as error:
         # A message about a setting begins with its name.

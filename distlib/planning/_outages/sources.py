@@ -7,14 +7,15 @@ import os
 import re
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping
+from contextlib import suppress
 from functools import cache
 from itertools import chain, islice, pairwise
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from distlib._reading.records import arrays_of_records, csv_rows, find_delimiter, json_records
+from distlib._reading.records import csv_rows, find_delimiter, json_records, records_in
+from distlib._reading.times import has_no_value, is_date, read_duration
 from distlib.planning._files import read_text, shortened
-from distlib.planning._outages.times import is_date
 
 MAX_ROWS = 1_000_000
 MAX_BYTES = 200_000_000
@@ -37,7 +38,8 @@ class Row(NamedTuple):
 class Table:
     """The rows below a header, whose headings are empty if the source has none. Short rows are padded."""
 
-    def __init__(self, header: list[str], rows: list[Row]) -> None:
+    def __init__(self, header: list[str], rows: list[Row], left_out: Iterable[int] = ()) -> None:
+        self.left_out = sorted(left_out)  # the numbers of the rows that are titles, notes or totals
         self.header = header or [""] * max([3, *(len(row.cells) for row in rows)])
         self.rows = rows
         self.sample = rows[:: len(rows) // 200 + 1]
@@ -89,10 +91,7 @@ def _limited(items: Iterable[Any]) -> list[Any]:
 def _json_items(text: str) -> list[Any]:
     """Return the rows of a JSON array, of an object that contains one, or of a file with one value on each line."""
     values = _limited(value for _, value in json_records(text) if value != [])
-    arrays = arrays_of_records(values[0]) if len(values) == 1 and text.lstrip().startswith("{") else {}
-    if len(arrays) > 1:
-        raise ValueError(f"The JSON has several arrays of records: {', '.join(arrays)}. Keep only the outages.")
-    return _limited(*arrays.values()) if arrays else values
+    return _limited(records_in(values[0])) or values if len(values) == 1 and text.lstrip().startswith("{") else values
 
 
 def _from_items(items: list[Any]) -> Table:
@@ -173,7 +172,22 @@ def _below_header(rows: list[Row]) -> Table:
             break
         if not has_time and len(names) > max(2, sum(map(bool, header))):
             header, top = cells, position + 1
-    return Table(header, [row for row in rows[top:] if row.cells != header and not _is_remark(row.cells)])
+    kept = [row for row in rows[top:] if row.cells != header and not _is_remark(row.cells)]
+    kept = kept[:-1] if len(kept) > 1 and _is_total(kept[-1].cells, kept[:-1]) else kept
+    return Table(header, kept, {row.number for row in rows if row.cells != header} - {row.number for row in kept})
+
+
+def _is_total(cells: list[str], rows: list[Row]) -> bool:
+    """Return whether a row without a date has a label, and an amount that is the sum or the count of those above."""
+    if any(map(is_date, cells)) or not any(map(is_date, rows[0].cells)) or re.search(r"\d", next(filter(None, cells))):
+        return False
+    for column in (column for column, cell in enumerate(cells) if cell[:1].isdigit()):
+        with suppress(ValueError, IndexError):
+            parts = (row.cells[column] for row in rows if not has_no_value(row.cells[column]))
+            total = read_duration(cells[column], 1)
+            if total == len(rows) or abs(sum(read_duration(part, 1) for part in parts) - total) <= total / 100:
+                return True
+    return False
 
 
 def _is_remark(cells: list[str]) -> bool:
