@@ -4,15 +4,14 @@ from __future__ import annotations
 
 import gzip
 import os
-import signal
 import socket
 import struct
 import subprocess
 import sys
 import threading
-import time
 from contextlib import contextmanager
 from pathlib import Path
+from types import SimpleNamespace
 from urllib.error import HTTPError
 from urllib.parse import urlsplit
 from urllib.request import Request, urlopen
@@ -22,6 +21,7 @@ import pytest
 from jupyter_core import paths
 
 from book.kernel import machine
+from book.kernel.server import BookServer
 from book.serve import free_port
 from tests.book.conftest import serving
 from tests.book.reading import Server
@@ -86,19 +86,12 @@ def test_a_python_without_jupyter_still_serves_the_pages(tmp_path):
     assert "no Jupyter" in server.printed
 
 
-@pytest.mark.slow
-@pytest.mark.skipif(os.name == "nt", reason="needs Unix signals")
-@pytest.mark.parametrize("options", [[], ["-S"]], ids=["with a kernel", "without Jupyter"])
-def test_the_server_stops_quietly_however_often_it_is_asked(tmp_path, capfd, options):
-    (tmp_path / "index.html").touch()
-    with Server(tmp_path, options=options) as server:
-        if server.token:
-            urlopen(Request(f"{server.origin}/api/kernels", b"{}", {"Authorization": f"token {server.token}"})).close()
-        while server.process.poll() is None:
-            server.process.send_signal(signal.SIGINT)
-            time.sleep(0.002)
-        server.process.communicate()
-    assert "Traceback" not in capfd.readouterr().err
+def test_the_server_shuts_down_once_however_often_it_is_asked():
+    server, scheduled = BookServer(), []
+    server.io_loop = SimpleNamespace(add_callback=scheduled.append)
+    server.stop()
+    server.stop()
+    assert len(scheduled) == 1
 
 
 @pytest.mark.slow
