@@ -67,7 +67,7 @@ _NO_VALUE: Final = re.compile(  # Slurm writes "Unknown", and Go writes the year
     r"|Unknown|000[01]-0[01]-0[01].*"
 )
 _NUMBER: Final = re.compile(r"[+-]?(?:\d{1,3}(?:,\d{3})+\.\d+|\d{1,40}(?:[.,]\d*)?|\.\d+)(?:[Ee][+-]?\d{1,2})?")
-_GROUPED: Final = re.compile(r"-?[1-9]\d{0,2}([.,])\d{3}")
+GROUPED: Final = re.compile(r"-?[1-9]\d{0,2}([.,])\d{3}")
 _CLOCK_DURATION: Final = re.compile(r"(?:(\d+)(?:[-.:]| ?d(?:ays?)?,? ))??(\d+):([0-5]\d)(?::([0-5]\d(?:\.\d+)?))?")
 _AMOUNT: Final = re.compile(rf"({_NUMBER.pattern}) ?([^\W\d_]+)\.?(?:,? and |, | )?")
 
@@ -270,13 +270,11 @@ def read_times(cells: Cells, choices: Choices) -> list[Time]:
     # A file with decimal commas groups thousands with points, so 1,234 and 1.234 have two readings, as has 01/02/2025.
     texts = {str(cell): line for line, cell in cells if type(cell) is not int}
     commas = [text for text in texts if re.fullmatch(r"-?\d+,\d+", text)]
-    grouping = (
-        "," if commas and len(texts) < len(cells) and all(map(_GROUPED.fullmatch, commas)) else "." * bool(commas)
-    )
-    if texts and not commas and all(map(_GROUPED.fullmatch, texts)):  # such as 998, 999, 1.000
+    grouping = "," if commas and len(texts) < len(cells) and all(map(GROUPED.fullmatch, commas)) else "." * bool(commas)
+    if texts and not commas and all(map(GROUPED.fullmatch, texts)):  # such as 998, 999, 1.000
         grouping = "." * any(type(cell) is int and cell > 100 for _, cell in cells)
     is_other = False
-    doubtful = (t for t in texts if _YEAR_LAST.match(t) or (grouping and grouping in t and _GROUPED.fullmatch(t)))
+    doubtful = (t for t in texts if _YEAR_LAST.match(t) or (grouping and grouping in t and GROUPED.fullmatch(t)))
     if text := next(doubtful, None):
         question = (
             f"line {texts[text]}: the time {text} has two readings. Write it like 1234.5 or 2024-12-31T23:59:59.5"
@@ -295,7 +293,7 @@ def _read_time(line: int, cell: Any, grouping: str, day_first: bool) -> Any:
         return cell
     text = str(cell).strip()
     try:
-        if grouping and grouping in text and _GROUPED.fullmatch(text):
+        if grouping and grouping in text and GROUPED.fullmatch(text):
             return int(text.replace(grouping, ""))
         return _number(text) if _NUMBER.fullmatch(text) else read_moment(text, day_first)
     except ValueError as error:
@@ -337,7 +335,7 @@ def read_duration(text: str, unit_seconds: float | None) -> Decimal:
         units = [unit or 0 for _, unit in amounts]
         if _AMOUNT.sub("", parts, len(amounts)) or not units or units != sorted({*units} - {0}, reverse=True):
             raise ValueError(f"Can't read the duration {text[:60]!r}. Write it like 1h 30min.")
-    if any(_GROUPED.fullmatch(digits) and "," in digits for digits, _ in amounts):
+    if any(GROUPED.fullmatch(digits) and "," in digits for digits, _ in amounts):
         raise ValueError(f"The comma in {text} could mark decimals or thousands. Write it like 1500 or 1.5.")
     if amounts[0][1] is None and _number(amounts[0][0]):
         names = ("h", "min") if clock else ("s", "min", "h")

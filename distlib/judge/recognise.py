@@ -117,10 +117,7 @@ def fit_arguments(records: Sequence[Record], kind: str) -> None:
         if kind == "counter":
             record.asked, record.got = as_amount(record.asked), as_amount(record.got)
         if record.f not in does:
-            as_other, skipped = (f"--meaning {quote(f'{f}={meaning}')}" for meaning in ("NAME", "skip"))
-            problem = (
-                f"a {kind} supports {', '.join(does)}, but not {f}. Pass {as_other} with one of these, or {skipped}"
-            )
+            problem = f"a {kind} supports {', '.join(does)}, but not {f}. Pass --meaning {f}=NAME, or {f}=skip"
         elif f == "increment" and len(amounts) > 1 and record.is_span:
             name = word(record.call["f"])
             problem = f"the value of {name} may be an amount (--meaning {name}=add) or a total (--column result=NAME)"

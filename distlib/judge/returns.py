@@ -54,6 +54,7 @@ def refuse_dropped_results(records: Sequence[Record], operations: Sequence[Opera
     )
     for dropped in filter(None, updates.values()):
         is_constant = len({record.got for record in dropped}) == 1 and type(dropped[0].got) is int
+        is_constant &= kind != "set" or len({(record.key, record.asked) for record in dropped}) == len(dropped)
         are_revisions = kind == "register" and len({(record.key, record.got) for record in dropped}) == len(dropped)
         if not (is_checked and (is_constant or are_revisions)):
             raise ValueError(

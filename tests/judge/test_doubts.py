@@ -137,6 +137,7 @@ CLEAR = {
     "a nested client": (lines('{"a": {"client.id": "%s", "op": "%s", "value": %d, "start": %d, "took": 0}}'), 1),
     "a key is missing": (spans("value,err", "put,x,OK", "get,,ErrNoKey"), 1),
     "an unknown word for no error": (spans("value,error", "put,1,aucune", "put,2,aucune", "get,1,aucune"), 1),
+    "Python's bytes": (results("set,1,True", "set,2,True", "get,,b'1'"), 1),
     "R's NA": (spans("value,error", "write,1,NA", "write,2,NA", "write,3,timeout", "read,1,NA"), 1),
     "an unknown error that writes have too": (spans("value,error", "put,1,", "put,2,zebra", "get,,zebra", "get,1,"), 0),
     "an error with an address": (
@@ -259,6 +260,8 @@ IN_DOUBT = {
     "unchecked replies": (spans("result", "incr,(int) 1", "incr,(int) 1"), 2, {"--returns other": 0}),
     "the lengths of a list": (results("append,7,1", "append,8,3", "read,,[7 8]"), 2, {"--returns other": 0}),
     "one row for each add": (results(*["add,1,1"] * 8, "read,,8"), 2, {"--returns other": 0}),
+    "a failed read": (spans("value,type,error", "put,1,ok,", "get,,fail,gone"), 3, {"--meaning gone=nil": 1}),
+    "one element is new twice": (results("sadd,7,1", "sadd,7,1", "read,,[7]"), 2, {"--returns other": 0}),
     "a word": (results("write,1,ok", "write,2,nack", "read,,2"), 3, {"--meaning nack=ok": 0, "--meaning nack=fail": 1}),
     "an error": (
         results("write,1,ok", "write,2,connection reset", "read,,2"),
@@ -374,6 +377,17 @@ def test_a_duration_in_another_unit_than_its_unix_time_must_name_that_unit(run, 
 
 def test_times_whose_points_may_separate_thousands_are_refused(run):
     assert "has two readings" in run(times("start,end", "996,997", "998,999", "1.001,1.002"))[1]
+
+
+def test_a_column_of_unfamiliar_results_gets_one_question(run):
+    history = spans("value", "put,1", "get,ash", "get,elm", "get,oak")
+    assert run(history)[1].count("nothing writes") == 1
+    assert run(history, "--meaning text=value")[0] == 1
+
+
+def test_unfamiliar_operations_are_reported_before_any_column_is_tried(run):
+    message = run(spans("nr,value", "store,1,7", "fetch,2,7"))[1]
+    assert (message.count("is unfamiliar"), "could hold" in message) == (2, False)
 
 
 def test_unix_times_in_two_units_in_one_column_are_refused(run):

@@ -114,7 +114,7 @@ def test_a_custom_log_can_be_json_or_csv(text: str) -> None:
             log("0 invoke read [x nil]", "0 ok read [x 1]", "0 invoke read nil"),
             "line 1 names a key, .* line 3 does not",
         ),
-        (log("0 invoke drain nil"), "line 1: a register supports read, write, compare_and_set, delete, but not drain"),
+        (log("0 invoke drain nil"), "line 1: the operation drain is unfamiliar"),
         ("{:process 0 :type :invoke\n :f :read", "line 1: { is never closed"),
         ("{:type :ok :f :read}", "line 1: the field process is missing"),
         ('{"process": 1, "type": "invoke", "f": "read"}\n{"process', "line 2: not JSON"),

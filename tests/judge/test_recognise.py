@@ -45,9 +45,9 @@ def test_a_history_without_any_result_is_rejected() -> None:
             judge(text)
 
 
-def test_an_unknown_operation_is_reported_with_its_line() -> None:
-    text = log("0 invoke enqueue 1", "0 ok enqueue 1", "0 invoke drain nil", "0 ok drain [1]")
-    with pytest.raises(ValueError, match="line 3: a queue supports enqueue, dequeue, but not drain"):
+def test_an_operation_that_the_object_lacks_is_reported_with_its_line() -> None:
+    text = log("0 invoke enqueue 1", "0 ok enqueue 1", "0 invoke write 2", "0 ok write 2")
+    with pytest.raises(ValueError, match="line 3: a queue supports enqueue, dequeue, but not write"):
         judge(text)
 
 

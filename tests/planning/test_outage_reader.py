@@ -388,6 +388,7 @@ def test_a_decimal_comma_reads_like_a_point(tmp_path, text):
     ("text", "columns", "cause"),
     [
         ("host;start;minutes\na;2025-02-03;1,500", None, "Row 2.*decimals or thousands"),
+        ("host;start;minutes\na;2025-02-03T09;1.500\nb;2025-02-04T09;90", None, "point in 1.500"),
         ("db1,2025-02-03 09:00,8", None, "no unit"),
         ("a,b,c,d\nprod,1,2025-02-03,\nprod,,2025-02-04,", {"server": [1, 2], "start": 3, "end": 4}, "only 'prod'"),
         ("// exported\n" + json.dumps(RECORDS), None, "No heading"),

@@ -114,6 +114,12 @@ CLEAR = {
     "a zone in the headings": ("host,start (PST),end (PST); a,@01,@09; b,@13Z,@15Z", 120),
     "an outage that lasts its only day": ("a,2025-06-01,2025-06-01; b,2025-06-01,2025-06-01", 1440),
     "a total in any language": ("host,start,hours; a,@10,4; b,@11,1; Yhteensä,,5", 60),
+    "truncated durations": (
+        "time,host,event,minutes; @10:00:00,a,Down,0; @10:00:50,a,Up,9; @10:00:00,b,Down,0; @10:00:50,b,Up,9",
+        1,
+    ),
+    "compound headings": ("Server,Ausfallbeginn,Ausfallende,Dauer (Std.); a,@10,@14,4; b,@11,@11:58,1", 58),
+    "dotted times beside a date": ("host,date,from,to; a,13.03.2025,09.10,09.55; b,13.03.2025,09.20,10.05", 35),
     "a Chinese list": ("db1、db2,1,3", 120),
     "different hosts": ("db1.east,1,3; db1.west,2,3; 10.0.1.11,5,6", 60),
     "two ports that never fail together": ("db1:9100,1,3; db1:9187,5,6; db2,2,4", 60),
@@ -195,6 +201,15 @@ DOUBTFUL = {
         [60],
     ),
     "an unknown word in a heading": ("host,start (Oslo),end; a,@10,@14; b,@11,@12", "'oslo'", [60]),
+    "an unknown type": ("host,start,end,type; a,@10,@14,hardware; b,@11,@12,degraded", "'degraded'", [60, 0]),
+    "a word among numbered names": ("both,1,3; db3,5,6; db4,7,8", "'both' may be one server or several", [0]),
+    "local times": ("host,start (local),end (local); a,@10,@14; b,@11,@12", "column 'timezone'", [60]),
+    "a lesser severity": ("host,start,end,severity; a,@10,@14,Disaster; b,@11,@12,Average", "'Average'", [60, 0]),
+    "a server in a description": (
+        "service,description,start,end; Shop,Host db1 is down,@10,@14; Shop,Host db2 is down,@11,@12",
+        "'service' or 'description'",
+        [0, 60],
+    ),
     "UTC beside no zone": ("a,@10,@14; b,@11Z,@12Z", "without a zone", [60, 60]),
     "a phrase among words": ("db1,1,3; db2,5,6; Every database,1,3", "List several with commas", [120]),
     "a name within a name": ("db1,5,6; db2,7,8; db1和db2,1,3", "List several with commas", [0]),
@@ -271,7 +286,7 @@ def test_a_state_that_may_mean_down_is_not_dropped(state):
 @pytest.mark.parametrize(
     "column",
     [
-        "severity critical minor major",
+        "severity critical high major",
         "cause crash repair disk",
         "note down OK warning",
         "planned yes no no",

@@ -68,12 +68,51 @@ def read_events(parsed: Parsed, chosen: Mapping[str, str], ignored: Collection[s
             event["start"] = event[stamp]
         rows[place] = line, event
     filled = {name for shape in shapes for name in shape}
-    result = Events(_clients(rows), sources, [free[name] for name in free if name in filled - {*fields}], parsed.format)
+    rows = _clients(rows)
+    for _, event in rows:
+        if (meaning := choices.given.get(("meaning", word(event.get("f"))))) in (*NAMES, "skip"):
+            event["f"] = meaning
+    rows = [(line, event) for line, event in rows if event.get("f") != "skip"]
+    result = Events(rows, sources, [free[name] for name in free if name in filled - {*fields}], parsed.format)
     if not result.rows:
         raise ValueError("found no operations, such as `0 :invoke :write 3`")
+    _require_operations(result, choices)
     for name in [*result.unused]:
         _ask_about(name, result, choices)
     return result
+
+
+def _require_operations(events: Events, choices: Choices) -> None:
+    """Raise a ValueError that names all the fields that must be there but aren't, and all the unfamiliar operations."""
+    rows, sources = events.rows, events.sources
+    has_transactions = any(is_transaction(event.get("value")) for _, event in rows)
+    missing = {"end": rows[0][0]} if "start" in sources and not sources.keys() & {"end", "duration"} else {}
+    if "start" not in sources and not has_transactions and not any(is_call(event, choices) for _, event in rows):
+        missing["start"] = rows[0][0]
+    unfamiliar = {}
+    for line, event in () if has_transactions else reversed(rows):
+        if event.get("process") is None:
+            missing["process"] = line
+        if event.get("f") not in (None, "") and word(event["f"]) not in NAMES:
+            unfamiliar[word(event["f"])] = line
+        elif event.get("f") in (None, "") and ("start" in event or "f" not in sources):
+            missing["f"] = line
+    hints = {
+        "start": " --column end=NAME or, for separate events, --column type=NAME and --meaning WORD=invoke",
+        "f": '. A transaction needs none if its value is like [["r", "x", 1], ["w", "x", 2]]',
+    }
+    problems = [
+        f"line {line}: the field {field} is missing. If it has another name, pass --column {field}=NAME"
+        + hints.get(field, "")
+        for field, line in missing.items()
+    ]
+    problems += [
+        f"line {line}: the operation {name} is unfamiliar. Pass --meaning {quote(name + '=NAME')} with a name such as "
+        f"read, write, cas or append, or leave it out with --meaning {quote(name + '=skip')}"
+        for name, line in [*unfamiliar.items()][:FEW_ROWS]
+    ]
+    if problems:
+        raise ValueError("\n".join(problems) + f"\nunused columns: {', '.join(events.unused)}" * bool(events.unused))
 
 
 def _flattened(rows: Rows, paths: Collection[str]) -> Rows:
@@ -197,9 +236,9 @@ def _ask_about(name: str, events: Events, choices: Choices) -> None:
     cells = [(line, event[column]) for line, event in events.rows if event.get(column) not in (None, "")]
     if not cells or "process" in fields_named(name):
         return
-    _refuse_other_layouts(name, cells, events)
-    fields = [*_possible_fields(name, cells, events)]
-    outcomes = _possible_outcomes(name, events)
+    _refuse_other_layouts(name, cells, events, choices)
+    fields = [*_possible_fields(name, cells, events, choices)]
+    outcomes = _possible_outcomes(name, events, choices)
     if not fields and not outcomes:
         return
     is_scope = "key" in events.sources
@@ -223,7 +262,7 @@ def _ask_about(name: str, events: Events, choices: Choices) -> None:
             event[field] = (event[column], event.get("key")) if field == "key" and is_scope else event[column]
 
 
-def _refuse_other_layouts(name: str, cells: list[tuple[int, Any]], events: Events) -> None:
+def _refuse_other_layouts(name: str, cells: list[tuple[int, Any]], events: Events, choices: Choices) -> None:
     """Raise a ValueError if a column groups operations into transactions, or if a log's lines have two values."""
     rows_per_operation = 1 if "start" in events.sources else 2
     names_transactions = {*words_of(name)} & {"txn", "txid", "tx", "transaction"}
@@ -233,18 +272,20 @@ def _refuse_other_layouts(name: str, cells: list[tuple[int, Any]], events: Event
             f'with a value such as [["r", "x", 1], ["w", "x", 2]], or pass --ignore {quote(name)}'
         )
     for line, row in events.rows if name == AFTER_THE_VALUE else ():
-        if (cell := row.get(UNUSED + name)) is not None and _is_call(row) and "=" not in str(cell):
+        if (cell := row.get(UNUSED + name)) is not None and is_call(row, choices) and "=" not in str(cell):
             raise ValueError(
                 f"line {line}: {cell!r} follows the value. If these are a key and a value, pass "
                 f"--column key=value --column value={name}, and otherwise --ignore {name}"
             )
 
 
-def _is_call(event: dict[str, Any]) -> bool:
-    return meaning_of(event.get("type", event.get("status"))) == "invoke"
+def is_call(event: dict[str, Any], choices: Choices) -> bool:
+    """Return whether an event is an invocation."""
+    kind = event.get("type", event.get("status"))
+    return bool(choices.given.get(("meaning", word(kind)), meaning_of(kind)) == "invoke")
 
 
-def _possible_fields(name: str, cells: list[tuple[int, Any]], events: Events) -> Iterator[str]:
+def _possible_fields(name: str, cells: list[tuple[int, Any]], events: Events, choices: Choices) -> Iterator[str]:
     """Yield the fields, other than the outcome, that the file lacks and that this column's cells would suit."""
     rows, sources, column = events.rows, events.sources, UNUSED + name
     if not sources.keys() & {"start", "time"} and len(cells) == len(rows) and "id" not in words_of(name):
@@ -254,9 +295,13 @@ def _possible_fields(name: str, cells: list[tuple[int, Any]], events: Events) ->
                 yield "time"
     if is_note(name) or any(is_transaction(row.get("value")) for _, row in rows[:10]):
         return
-    calls = [row for _, row in rows if "start" in row or _is_call(row)]
+    calls = [row for _, row in rows if "start" in row or is_call(row, choices)]
     reads = [row for _, row in rows if NAMES.get(word(row.get("f"))) in READS and column in row]
-    if "result" not in sources and all(row.get("value") in (None, row[column]) for row in reads):
+    if (
+        "result" not in sources
+        and (reads or len({cell for _, cell in cells}) > 1)
+        and all(row.get("value") in (None, row[column]) for row in reads)
+    ):
         yield "result"
     if "value" not in sources and len(reads) < len(cells):
         yield "value"
@@ -273,10 +318,10 @@ def _could_be_key(column: str, calls: list[dict[str, Any]], reads: list[dict[str
     return 1 < len({call[column] for call in calls}) < max(3, len(calls)) and strays < max(2, len(calls) / 10)
 
 
-def _possible_outcomes(name: str, events: Events) -> list[tuple[str, dict[Any, str]]]:
+def _possible_outcomes(name: str, events: Events, choices: Choices) -> list[tuple[str, dict[Any, str]]]:
     """Return each field for an outcome that a column could fill, with what its cells may then mean."""
     column, sources = UNUSED + name, events.sources
-    answers = [row for _, row in events.rows if not _is_call(row)]
+    answers = [row for _, row in events.rows if not is_call(row, choices)]
     counts = Counter(row.get(column) for row in answers)
     if not answers:
         return []

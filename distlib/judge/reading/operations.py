@@ -12,9 +12,9 @@ from distlib._reading.doubts import Choices
 from distlib._reading.times import Time
 from distlib.judge.history import UNSEEN
 from distlib.judge.reading import Rows
-from distlib.judge.reading.columns import Events
+from distlib.judge.reading.columns import Events, is_call
 from distlib.judge.reading.spans import read_clock, read_spans
-from distlib.judge.reading.words import is_transaction, meaning_of, requested_steps, word
+from distlib.judge.reading.words import requested_steps, word
 from distlib.node import Outcome
 
 Timed = tuple[Time, int, dict[str, Any]]
@@ -50,52 +50,18 @@ class Record:
 
 def read_operations(events: Events, choices: Choices) -> list[Record]:
     """Return the operations in the order of their starts, without deciding their outcomes."""
-    rows = [row for row in events.rows if choices.given.get(("meaning", word(row[1].get("f")))) != "skip"]
-    _require_fields(rows, events)
+    rows = events.rows
     if "start" in events.sources:
         spans = zip(read_spans(rows, events.sources, choices), rows, strict=True)
         return sorted((_record((start, *row), (end, *row)) for (start, end), row in spans), key=lambda one: one.invoked)
     timed = _in_order(rows, choices)
-    if any(_is_call(event, choices) for _, _, event in timed):
+    if any(is_call(event, choices) for _, _, event in timed):
         records = _pair(timed, choices)
         is_ordered = events.format in ("EDN", "Jepsen") or "time" in events.sources
         if not is_ordered and choices.given.get("ties") != "lines":
             _refuse_joined_logs(records)
         return records
-    for line, event in rows:  # Transactions may be given as completions alone, in an unknown real-time order.
-        if not is_transaction(event.get("value")):
-            raise ValueError(
-                f"line {line}: {event.get('process')} completes an operation that it never invoked. Give each "
-                "operation a start and an end, or an event of type invoke. If that type has another name, pass "
-                "--meaning WORD=invoke"
-            )
-    return [_record(one, (None, one[1], one[2])) for one in timed]
-
-
-def _require_fields(rows: Rows, events: Events) -> None:
-    """Raise a ValueError that names all the fields that must be there but aren't."""
-    has_transactions = any(is_transaction(event.get("value")) for _, event in rows)
-    needed, instead = ("end", "duration") if "start" in events.sources else ("type", "status")
-    missing = {} if events.sources.keys() & {needed, instead} else {needed: rows[0][0]}
-    for line, event in () if has_transactions else reversed(rows):
-        if event.get("process") is None:
-            missing["process"] = line
-        if event.get("f") in (None, "") and ("start" in event or "f" not in events.sources):
-            missing["f"] = line
-    if missing:
-        options = {"type": "--column type=NAME, or --column start=NAME --column end=NAME"}
-        raise ValueError(
-            "\n".join(
-                f"line {line}: the field {field} is missing. If it has another name, pass "
-                + options.get(field, f"--column {field}=NAME")
-                for field, line in missing.items()
-            )
-        )
-
-
-def _is_call(event: dict[str, Any], choices: Choices) -> bool:
-    kind = event.get("type", event.get("status"))
-    return bool(choices.given.get(("meaning", word(kind)), meaning_of(kind)) == "invoke")
+    return [_record(one, (None, *one[1:])) for one in timed]  # transactions, in an unknown real-time order
 
 
 def _in_order(rows: Rows, choices: Choices) -> list[Timed]:
@@ -138,7 +104,7 @@ def _pair(events: Sequence[Timed], choices: Choices) -> list[Record]:
         process = event.get("process")
         owner = requested_steps(event.get("value")) if process is None else process
         owner = (owner, event["requestid"]) if has_ids else owner
-        if _is_call(event, choices):
+        if is_call(event, choices):
             calls = waiting.setdefault(owner, deque())
             if calls and process is not None:
                 raise ValueError(

@@ -22,7 +22,7 @@ SUCCESS_CODES: Final = {200, 201, 204}
 def decide_outcomes(records: Sequence[Record], initial: Any, choices: Choices) -> None:
     """Give each record its standard name and its outcome, and remove a result that is only a status."""
     for record in records:
-        record.f = NAMES.get(choices.given.get(("meaning", record.f), record.f), record.f)
+        record.f = NAMES.get(record.f, record.f)
     updates = [record for record in records if record.f not in READS]
     written = {*atoms((initial, *(record.asked for record in updates if record.f != "txn")))}
     statuses = _statuses_among_results(updates, written)
@@ -139,13 +139,14 @@ def _meaning_of_read(
         meaning = meaning_of(got)
         # A register that holds words may start as "pending".
         could_be_value = "a" in shapes and meaning in ("ok", "fail", "info") and word(got) != "timeout"
-        if stated == "ok" and (could_be_value and not has_value if meaning else not _has_status(record)):
+        is_unclear = could_be_value and not has_value if meaning else not _has_status(record)
+        if is_unclear and stated == "ok" and ("meaning", word(got)) not in choices.given:
             value, unknown, absent = (as_option(got, each) for each in ("value", "info", "nil"))
             question = (
                 f"line {record.answer_line}: nothing writes {got!r}. The read may have returned that value ({value}), "
-                f"failed ({unknown}), or found nothing ({absent})"
+                f"failed ({unknown}), or found nothing ({absent}). The word text stands for all such results"
             )
-            meaning = choices.pick(("meaning", word(got)), ["value", "info", "nil"], question)
+            meaning = choices.pick(("meaning", "text"), ["value", "info", "nil"], question)
         meaning = choices.given.get(("meaning", word(got)), meaning)
     if meaning not in (None, "value"):
         record.got = record.answer["value"] if has_value else None

@@ -14,8 +14,6 @@ from distlib.judge.reading.words import FAILURES, READS, meaning_of, word
 
 DENIALS: Final = ("false", "no", "n")
 """Words that deny a success. Many logs use them for timeouts as well as for rejections."""
-MOST_ERRORS: Final = 5
-"""After asking about this many unfamiliar errors of reads, we ask about the others together."""
 
 
 def as_option(cell: Any, meaning: str) -> str:
@@ -32,13 +30,12 @@ class Statuses:
         writes = (record.answer for record in records if record.f in ("write", "append", "add", "enqueue"))
         self._of_writes = {word(cell) for answer in writes for cell in (*_statuses(answer), _error(answer))}
         self._are_errors_optional = any(record.answer and _error(record.answer) is None for record in records)
-        self._errors_of_reads: set[str] = set()
 
     def by(self, record: Record) -> str:
         """Return what the fields type, status, success and error say."""
         kind, cells, error = record.answer.get("type"), _statuses(record.answer), _error(record.answer)
-        if word(kind) in ("fail", "info"):
-            return "nil" if kind == "fail" and record.f == "read" and meaning_of(error or "") == "nil" else word(kind)
+        if word(kind) in ("fail", "info") and not (kind == "fail" and record.f in READS):
+            return word(kind)
         if record.f in READS and error is None and not cells and record.answer.get(UNUSED + "found") is False:
             return "nil"
         if error is not None and all(map(_is_vague, cells)):
@@ -91,13 +88,11 @@ class Statuses:
             return "info" if self._choices.allows(("meaning", name), "info", question) else "fail"
         if not may_be_nil or word(cell) in self._of_writes:
             return "info"
-        if len(self._errors_of_reads) < MOST_ERRORS:
-            self._errors_of_reads.add(word(cell))
-        if word(cell) not in self._errors_of_reads or ("meaning", "other") in self._choices.given:
-            where, cell = f"{where} and the other errors of reads", "other"
-        absent, unknown = as_option(cell, "nil"), as_option(cell, "info")
-        question = f"{where} may mean that the read found nothing ({absent}), or that it failed ({unknown})"
-        return "info" if self._choices.allows(("meaning", word(cell)), "info", question) else "nil"
+        question = (
+            f"{where} may mean that the read found nothing ({as_option(cell, 'nil')}), or that it failed "
+            f"({as_option(cell, 'info')}). The word other stands for all such errors"
+        )
+        return "info" if self._choices.allows(("meaning", "other"), "info", question) else "nil"
 
 
 def _statuses(answer: dict[str, Any]) -> list[Any]:

@@ -22,6 +22,7 @@ BLANK: Final = {"", "-", "—", "n/a", "N/A"}
 NULLS: Final = ("null", "none", "nil", "(null)", "(none)", "(nil)", "<null>", "<nil>", "\\n")
 WORDS: Final = {"true": True, "false": False} | dict.fromkeys(NULLS)
 CHANGE: Final = re.compile(r"(\w+) *(?:->|=>|→) *(\w+)")
+PRINTED: Final = re.compile(r"\(integer\) (-?\d+)|b'([^'\\]+)'")  # by redis-cli, or as Python's bytes
 DECORATION: Final = re.compile(r"[-+:=]*|\(\d+ rows?\)")
 """An empty row, a rule of a Markdown table, or the footer that psql prints."""
 
@@ -75,8 +76,8 @@ def read_cell(text: str) -> Any:
     """
     if text.isascii() and text.isdecimal() and text[0] != "0":  # Most cells are, and JSON's decoder is much slower.
         return int(text)
-    if re.fullmatch(r"\(integer\) -?\d+", text):  # as redis-cli prints it
-        return int(text.split()[1])
+    if printed := PRINTED.fullmatch(text):
+        return read_cell(printed[1] or printed[2])
     if text.lower() in WORDS:
         return WORDS[text.lower()]
     with suppress(json.JSONDecodeError):

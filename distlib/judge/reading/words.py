@@ -37,7 +37,7 @@ FAULTS: Final = re.compile(
 
 _CONTEXT: Final = (
     r"(?![45]\d\d\b)\d+|err|error|exception|errno|failed|failure|code|status|desc|msg"
-    r"|rpc|grpc|http|https|java|net|io|i o|os|lang|util"
+    r"|rpc|grpc|non|http|https|java|net|io|i o|os|lang|util"
     r"|concurrent|version|value|sql|redis|etcdserver|context|socket|tcp|dial|connect|connection|conn|network|transport|client|server"
     r"|gateway|service|peer|host|remote|request|response|reply|operation|op|call|read|write|get|put|cas|compare|lock"
     r"|transaction|txn|quorum|ack|headers|waiting|awaiting|while|after|for|by|on|to|of|the|a|is|was|due|exceeded|ms|s"
@@ -46,13 +46,13 @@ _CONTEXT: Final = (
 _TIMEOUT: Final = r"time ?out|e?timed ?out|deadline|indeterminate|no (response|reply)|408|504"
 _REJECTION: Final = (
     r"reject(ed)?|denied|(econn)?refused|roll(ed)? ?back|conflict|mismatch|busy|precondition|(cas|compare) failed"
-    r"|serialization|deadlock( detected)?|abort(ed)?|(not|wrong) leader|too many requests|bad request|4(?!04|08)\d\d"
+    r"|serialization|deadlock( detected)?|abort(ed)?|(not|wrong) leader|too many requests|bad request|4(?!04|08|10)\d\d"
 )
 _ERROR: Final = (
     r"unavailable|unreachable|(econn)?reset|broken pipe|epipe|(unexpected )?eof|hang up|lost|crash(ed)?|cancell?ed"
     r"|closed|disconnected|internal|bad gateway|no (leader|quorum)|leader changed|5\d\d"
 )
-_ABSENCE: Final = r"not ?found|no (such )?key|does not exist|no rows( in result set)?|missing|absent|empty|nil|404"
+_ABSENCE: Final = r"not ?found|no (such )?key|does not exist|no rows( in result set)?|missing|absent|empty|nil|404|410"
 _FAILED: Final = "err|error|exception|failed|failure"
 
 

@@ -29,6 +29,8 @@ _CHOICES = {
 _NUMBERING = "Give their numbers, as in `columns = {server = 1, start = 2, end = 3}`."
 _UTF_8 = "If the headings are misprinted, save the file as UTF-8."
 _HAS_CLOCK = re.compile(r":|\d{9}|\dT\d| \d\d?[.h]\d\d$")
+_MENTION = re.compile(r"(^| )[a-z][a-z-]*\d+\b.* | [a-z][a-z-]*\d+\b")
+_DOTTED = re.compile(r"[012]\d\.[0-5]\d")
 _AMOUNT = re.compile(r"\d[\w:.,]*( \w+)*")
 
 
@@ -159,7 +161,11 @@ class _Finder:
         bare = [column for column in dates if not any(map(_HAS_CLOCK.search, self.cells[column]))]
         joined: list[Columns] = []
         for clock in columns:
-            if self._mostly(clock, TIME_OF_DAY.fullmatch) and not best(headings.DURATION, {0: header[clock]}):
+            is_dotted = self._mostly(clock, _DOTTED.fullmatch) and not headings.zone_and_rest(header[clock])[1]
+            is_dotted &= clock not in dates
+            if (is_dotted or self._mostly(clock, TIME_OF_DAY.fullmatch)) and not best(
+                headings.DURATION, {0: header[clock]}
+            ):
                 days = [day for day in bare if self.cells[day]]
                 alike = [day for day in days if core(header[day]) == core(header[clock]) != ""]
                 before = [day for day in days if day == clock - 1 and "" in (core(header[day]), core(header[clock]))]
@@ -254,10 +260,13 @@ class _Finder:
             return found[0]
         if self.is_plain and len(free) == 1 and not fits(f"{headings.NO_SERVER}|{headings.REASON}", *free.values()):
             return next(iter(free))
-        texts = [each for each in free if self.cells[each[0]] and not fits(headings.REASON, free[each])]
-        texts = [each for each in texts if not fits(headings.NO_SERVER, free[each])]
+        short = [each for each in free if self._mostly(each[0], lambda cell: len(cell) < 60)]
+        texts = [each for each in short if not fits(f"{headings.NO_SERVER}|{headings.REASON}", free[each])]
         hosts = [each for each in texts if self._mostly(each[0], is_host)]
         things = best([headings.MAYBE_SERVER], free) or best(["name$"], {each: free[each] for each in hosts})
-        found = [*dict.fromkeys(things + hosts if things else hosts + texts)]
+        # A service may consist of several servers, which only a description names.
+        mentions = [each for each in short if each not in things and self._mostly(each[0], _MENTION.search)]
+        mentions *= not {*things} & {*hosts}
+        found = [*dict.fromkeys([*things, *hosts, *mentions] if things else hosts + texts)]
         recurs = len(hosts) == len(texts) == 1 and max(self.table.counts(*hosts[0]).values()) > 1  # Tickets don't.
         return self._one("server", found, is_guess=not (things or recurs))

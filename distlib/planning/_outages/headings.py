@@ -13,7 +13,8 @@ Key = TypeVar("Key")
 
 _FILLER_WORDS = (
     "at on of the in time date datetime timestamp ts clock when utc gmt unix epoch iso yyyy mm dd hh ss actual went "
-    "outage downtime incident event impact problem prob fault datum zeit uhrzeit heure fecha hora data de"
+    "outage downtime incident event impact problem prob fault datum zeit uhrzeit heure fecha hora data de "
+    "ausfall 故障"
 )
 _FILLERS = {*_FILLER_WORDS.split(), *SECONDS}
 _CATEGORY = (  # A heading such as "server type" doesn't name a server.
@@ -60,8 +61,8 @@ END = [
 _OF_A_TIME = re.compile(
     f"{_STARTS}|ends?|ended|to|until|ende|bis|fin|fim|(结束|恢复|終了|復旧)\\w*|故障\\w*|up|online|back|came|stop(ped)?"
     "|(finish|detect|trigger|fir|occurr|creat|open|report|rais|resolv|restor|recover|fix|repair|clear|clos|mitigat|complet"
-    "|restart|reboot|ack|acknowledg|announc|notifi|updat|modifi|assign|escalat|view|chang)(e|ed|y|ion)?|resolution"
-    "|first|last|alert|ticket|work|service|host|server|node|status|state|due|day|hour|custom|fields?|attributes|ausfall"
+    "|restart|reboot|ack|acknowledg|announc|notifi|updat|modifi|assign|escalat|view|chang|logg|check|record)(e|ed|y|ion)?|resolution"
+    "|first|last|alert|ticket|work|service|host|server|node|status|state|due|day|hour|custom|fields?|attributes"
     "|时间|日期"
 )
 """The words that are understood in the heading of a time."""
@@ -79,7 +80,11 @@ def _label(heading: str) -> str:
 
 def core(heading: str) -> str:
     """Return the words of a heading that say which time it holds, such as 'start' for 'Outage start time (UTC)'."""
-    spaced = re.sub(r"\b(start|begin|end|stop|time|date)(time|date|from\b|to\b)", r"\1 \2", _label(heading))
+    spaced = re.sub(
+        r"\b(start|begin|end|stop|time|date|ausfall|故障)(time|date|from\b|to\b|beginn|ende|开始|结束|恢复)",
+        r"\1 \2",
+        _label(heading),
+    )
     return " ".join(word for word in spaced.split() if word not in _FILLERS)
 
 

@@ -117,14 +117,16 @@ class _Reading:
         return seconds and seconds / 3600
 
     def _zones_in_headings(self) -> dict[str, str]:
-        """Return the zone that the heading of each time names. What else it says must be understood, or be shared."""
+        """Return the zone that the heading of each time names. Whatever else it says must be understood."""
         roles = [role for role in ("time", "start", "end") if role in self.roles]
         texts = [" ".join(self.table.header[column] for column in self.roles[role]) for role in roles]
         zones, rests = zip(*map(headings.zone_and_rest, texts), strict=True)
-        if rests[0] != rests[-1] and self.has_dates and not self.settings.keys() & {"start", "end", "zone"}:
+        is_settled = self.settings.keys() & {"zone", *roles} or self.zone_columns
+        if any(rests) and self.has_dates and not is_settled:
             raise Doubt(
-                f"The headings {texts} have words that aren't understood: {states.listed(rests[0] ^ rests[-1])}. Write "
-                "a time zone like (Europe/Berlin), save a misprinted file as UTF-8, or else name the columns.",
+                f"The headings {texts} say {states.listed(rests[0] | rests[-1])}, which isn't understood. Write a zone "
+                "like (Europe/Berlin), or add a column 'timezone' if it varies. Save a misprinted file as UTF-8. "
+                "If the words don't matter, name the columns.",
                 [naming(self.table, **{role: self.roles[role] for role in roles})],
                 "guess",
             )
@@ -259,7 +261,8 @@ class _Reading:
 
     def _require_known_times(self) -> None:
         """Raise a doubt if an unused column has times, and a heading that doesn't say what they are."""
-        table, free = self.table, [role for role in self.zones if role not in self.settings]
+        table, free = self.table, ["time"] if self.is_log else _SIDES
+        free = [role for role in free if not self.settings.keys() & {role, "duration"}]
         for column in self.unused if free and self.has_dates else ():
             heading, cells = table.header[column], [row.cells[column] for row in table.sample if row.cells[column]]
             is_note = headings.fits(f"{headings.REASON}|.*\\b(id|number)$", heading)
@@ -296,9 +299,7 @@ class _Reading:
         ends = [pair for pair in changes if pair[1].row.cells[column] in up]
         is_paired = "end" not in self.roles and 2 * len(ends) > sum(each.row.cells[column] in up for each in outages)
         if len(said) == len(up) == 1 and headings.fits("event|state", heading) and self._can_be_log():
-            options = [
-                naming(table, **{role: self.time_columns[0]}, duration=self.roles["duration"]) for role in _SIDES
-            ]
+            options = [naming(table, **{side: self.roles["start"]}) for side in _SIDES]
             raise Doubt("Every row says that its server is up, so its time could be its start or its end.", options)
         is_state = any(headings.words(state) in {*states.UP, *states.FLAGS} for state in up)  # and no closed ticket's
         are_intervals = changes and sum(_follows_on(*pair) for pair in ends or changes) >= 0.9 * len(ends or changes)
@@ -314,16 +315,25 @@ class _Reading:
         as_log = [state | naming(table, time=self.time_columns[0])] * self._can_be_log()
         are_instants = all(_has_no_length(outage) for outage in outages if said[outage.row.cells[column]])
         is_known = all(states.NOT_MONITORED.fullmatch(headings.words(each)) for each in unknown)
-        if is_known and (are_intervals or (as_log and is_paired and are_instants)):
-            raise Doubt(cause, as_list[:1] if are_intervals else as_log)
-        cause += " Otherwise only the states in 'down' count. With a 'time', the rows are failures and recoveries."
+        has_recoveries = as_log and not unknown and len(ends) == sum(each.row.cells[column] in down for each in outages)
+        if is_known and are_intervals:  # A recovery's time is more exact than a duration.
+            raise Doubt(cause, [as_log[0] | {"first_recovery": ["skipped"]}] if has_recoveries else as_list[:1])
+        if is_known and as_log and is_paired and are_instants:
+            raise Doubt(cause, as_log)
+        cause += " Otherwise only the states in 'down' count." + " With a 'time', the rows are a log." * bool(as_log)
         raise Doubt(cause, [self._ignoring(column), *as_list, *as_log * bool(up or not down)])
 
     def _can_be_log(self) -> bool:
-        return not self.settings.keys() & {"start", "duration"} and self.roles.keys() >= {"start", "duration"}
+        return "start" not in self.settings and self.roles.keys() >= {"start", "duration"}
 
     def _require_matching_durations(self, outages: list[Outage]) -> None:
-        """Raise a doubt if an unused column of durations contradicts an end."""
+        """Raise a doubt if an unused column of durations contradicts an end. Refuse points that may group digits."""
+        for cells in map(self.table.counts, self.roles.get("duration", ())):
+            dotted = [cell for cell in cells if "." in cell]
+            if dotted and all(map(times.GROUPED.fullmatch, dotted)) and len({*cells} - {""}) > len(dotted):
+                raise ValueError(
+                    f"The point in {dotted[0]} could mark decimals or thousands. Write it like 1500 or 1.5."
+                )
         if self.settings.keys() & {"end", "duration"} or "duration" in self.roles:
             return
         for columns in durations(self.table, self.unused):

@@ -81,7 +81,7 @@ class Servers:
             names = {name for each in names_by_cell for name in each}
         if not names:
             raise ValueError("The server's name is missing. Fill it in. A listed record needs a 'name' or a 'title'.")
-        if everything := [name for name in names if re.fullmatch(r"\*|all( (servers|hosts|nodes))?", name)]:
+        if everything := [name for name in names if re.fullmatch(r".*\*.*|all( (servers|hosts|nodes))?", name)]:
             raise ValueError(f"{everything[0]!r} looks like several servers. List each of them, with commas between.")
         return sorted(names)
 

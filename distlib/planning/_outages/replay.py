@@ -9,18 +9,21 @@ from __future__ import annotations
 
 import math
 from collections import defaultdict
-from collections.abc import Hashable, Iterable, Iterator, Sequence
-from importlib import import_module
+from collections.abc import Hashable, Iterator, Sequence
+from functools import partial
 from itertools import combinations, pairwise
-from typing import Any, NamedTuple, TypeVar
+from typing import Any, NamedTuple
 
 import numpy as np
+import scipy.stats
 from numpy.typing import NDArray
+from tqdm import tqdm
 
 from distlib.planning.availability import HOURS_PER_YEAR
 
 _MINUTES_PER_YEAR = 60 * HOURS_PER_YEAR
-_Item = TypeVar("_Item")
+stats: Any = scipy.stats  # Its distributions have no type annotations.
+_with_progress = partial(tqdm, delay=5, leave=False)
 Spans = NDArray[np.float64]
 """One row for each outage, with its start and its end in hours."""
 
@@ -84,12 +87,12 @@ class Fleet:
     def independent_minutes(self, group: Group) -> float:
         """Return the yearly downtime if servers were down just as often, but independently."""
         mean_down = np.average(np.arange(len(self._hours_with)), weights=self._hours_with)
-        return _MINUTES_PER_YEAR * float(_stats().binom.sf(group.tolerated, group.replicas, mean_down / self.servers))
+        return _MINUTES_PER_YEAR * float(stats.binom.sf(group.tolerated, group.replicas, mean_down / self.servers))
 
     def replayed_minutes(self, group: Group) -> float:
         """Return the yearly downtime of a group whose members are never replaced."""
         servers_up = self.servers - np.arange(len(self._hours_with))
-        no_quorum = _stats().hypergeom.cdf(group.quorum - 1, self.servers, servers_up, group.replicas)
+        no_quorum = stats.hypergeom.cdf(group.quorum - 1, self.servers, servers_up, group.replicas)
         return _MINUTES_PER_YEAR * float(np.average(no_quorum, weights=self._hours_with))
 
     def replaced_minutes(self, group: Group, replace_after_hours: float, samples: int) -> Estimate:
@@ -99,18 +102,18 @@ class Fleet:
             return Estimate(before, before, before)
         placements = math.comb(self.servers, group.replicas)
         if placements <= samples:
-            choices = _with_progress(combinations(range(self.servers), group.replicas), placements)
+            choices = _with_progress(combinations(range(self.servers), group.replicas), total=placements)
             hours = sum(self._group_hours_lost(members, group, replace_after_hours) for members in choices) / placements
             minutes = _MINUTES_PER_YEAR * hours / (self.period[1] - self.period[0])
             return Estimate(minutes, minutes, minutes)
 
         remaining = 0.0
-        for time, members in _with_progress(self._sample_losses(group, samples), samples):
+        for time, members in _with_progress(self._sample_losses(group, samples), total=samples):
             spans, incidents = _incidents(self._spans_of(members))
             incident = spans[incidents == incidents[spans[:, 0] <= time][-1]]
             with_replacement = _hours_lost(incident, group, self.period, replace_after_hours)
             remaining += with_replacement / _hours_lost(incident, group, self.period, math.inf)
-        low, high = _stats().binomtest(round(remaining), samples).proportion_ci()
+        low, high = stats.binomtest(round(remaining), samples).proportion_ci()
         return Estimate(before * remaining / samples, before * float(low), before * float(high))
 
     def _spans_of(self, members: Sequence[int]) -> Spans:
@@ -129,7 +132,7 @@ class Fleet:
         generator = np.random.default_rng(1)
         fatal_counts = np.arange(group.tolerated + 1, group.replicas + 1)
         down_counts = np.arange(len(self._hours_with))[:, None]
-        probabilities = _stats().hypergeom.pmf(fatal_counts, self.servers, down_counts, group.replicas)
+        probabilities = stats.hypergeom.pmf(fatal_counts, self.servers, down_counts, group.replicas)
         weights = probabilities[self._down] * self._lengths[:, None]
         drawn = generator.choice(weights.size, samples, p=weights.ravel() / weights.sum())
         moments, columns = np.unravel_index(drawn, weights.shape)
@@ -139,11 +142,6 @@ class Fleet:
             failed_members = generator.choice(failed, count, replace=False)
             healthy_members = generator.choice(healthy, group.replicas - count, replace=False)
             yield time, (*failed_members, *healthy_members)
-
-
-def _stats() -> Any:
-    """Return `scipy.stats`, which takes too long to load whenever a model imports this package."""
-    return import_module("scipy.stats")
 
 
 def _count_down(starts: NDArray[np.float64], ends: NDArray[np.float64], times: NDArray[np.float64]) -> NDArray[np.intp]:
@@ -178,10 +176,3 @@ def _hours_lost(spans: Spans, group: Group, period: tuple[float, float], replace
         if len(down) > group.tolerated and period[0] <= now < period[1]:
             lost += later - now
     return lost
-
-
-def _with_progress(items: Iterable[_Item], total: int) -> Iterator[_Item]:
-    """Show a progress bar on a terminal or in a notebook, once the loop has taken five seconds."""
-    from tqdm import tqdm  # The other models need nothing but numpy and scipy.
-
-    yield from tqdm(items, total=total, delay=5, leave=False)

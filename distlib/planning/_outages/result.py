@@ -9,11 +9,11 @@ from os import PathLike
 from typing import TYPE_CHECKING, Any
 
 import distlib
-from distlib.planning._outages.replay import Group
 from distlib.planning._units import rounded
 
 if TYPE_CHECKING:
     from distlib.figures.table import Table
+    from distlib.planning._outages.replay import Group
 
 _MAX_SERVERS = 1_000_000
 _MAX_SAMPLES = 10_000_000
@@ -151,7 +151,9 @@ def replay_outages(
     >>> round(result.minutes_per_year), round(result.replacement_minutes_per_year)
     (480, 0)
     """
-    from distlib.planning._outages.history import read_history  # The calculator needs this module, but reads no files.
+    # Every report needs this module, but few need the reader or scipy.stats.
+    from distlib.planning._outages.history import read_history
+    from distlib.planning._outages.replay import Group
 
     replicas = _whole_number("replicas", replicas, _MAX_SERVERS)
     servers = _whole_number("servers", servers, _MAX_SERVERS, lowest=replicas)

@@ -21,13 +21,13 @@ _RECOVERY |= {"cleared", "closed", "done", "completed", "behoben", "erledigt", "
 _RECOVERY |= {"恢复", "已恢复", "已解决", "已关闭"}
 _SUBJECTS = {"host", "server", "node", "service", "instance", "link", "ping", "state", "status", "alert", "incident"}
 _WORDS = _FAILURE | _RECOVERY | _SUBJECTS | {"is", "went", "back", "now", "hard", "auto", "major", "partial", "full"}
-_WORDS |= {"not", "no", "responding", "start", "started", "begin", "end", "ended"}
+_WORDS |= {"not", "no", "responding", "planned", "unplanned", "start", "started", "begin", "end", "ended"}
 FLAGS = {"1": True, "1 0": True, "true": True, "yes": True, "0": False, "0 0": False, "false": False, "no": False}
 _NO_CHANGE = re.compile("ack|acked|acknowledge(d|ment)?|assigned|escalated|flapping ?(start|stop)")
 NOT_MONITORED = re.compile("paused|started|resumed")
-_KIND_OF_OUTAGE = re.compile(r"major|minor|disaster|(un)?planned( maintenance)?")
+_KIND_OF_OUTAGE = re.compile(r"major|disaster|fatal|error|(un)?planned( maintenance)?")
 _OF_AN_OUTAGE = re.compile(
-    rf"{_KIND_OF_OUTAGE.pattern}|{_NO_CHANGE.pattern}|high|medium|average|(sev|p|s) ?[0-3]|maintenance|hardware"
+    rf"{_KIND_OF_OUTAGE.pattern}|{_NO_CHANGE.pattern}|high|(sev|p|s) ?[0-2]|maintenance|hardware"
     "|software|network|power|disk|reboot|new|active|ongoing|still down|in progress|investigating|identified"
     "|monitoring|mitigated|postmortem"
 )
@@ -72,7 +72,8 @@ def holds_states(table: Table, column: int) -> bool:
     """Return whether a column is headed as a state, or has a cell that is one."""
     cells = table.counts(column) if few_words(table, [column]) else ()
     has_state = any(says_down(cell) is not None or _KIND_OF_OUTAGE.fullmatch(words(cell)) for cell in cells)
-    return has_state or fits(f"{headings.VERDICT}|{headings.FLAG}", table.header[column])
+    has_kinds = len(cells) > 1 and fits("(outage |incident )?(type|kind|impact|resolution)$", table.header[column])
+    return has_state or has_kinds or fits(f"{headings.VERDICT}|{headings.FLAG}", table.header[column])
 
 
 def is_understood(state: str, heading: str) -> bool:
