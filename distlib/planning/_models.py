@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from decimal import Decimal
 from functools import partial
 from numbers import Real
-from typing import Any
+from typing import Any, cast
 
 import numpy as np
 from numpy.typing import ArrayLike
@@ -47,15 +47,32 @@ class CommitLatency(stats.rv_histogram):  # type: ignore[misc, name-defined]
         return f"median {rounded(round(self.median(), 3))} ms, p99 {rounded(round(self.ppf(0.99), 3))} ms"
 
 
+class FixedLatency(CommitLatency):
+    """A commit latency that always equals the upper end of its only bin."""
+
+    def _ppf(self, level: Any) -> Any:
+        return np.full_like(level, self.b)
+
+    def _stats(self) -> tuple[float, ...]:
+        return self.b, 0, np.nan, np.nan
+
+
 def quorum_probability(replicas: ArrayLike, quorum: ArrayLike | None = None, up: ArrayLike | None = None) -> Any:
     """Return the probability that at least `quorum` of the `replicas` are up, by default a majority.
 
     Each replica is up with probability `up`, independently of the others. The result is a float that prints as a
-    sentence. If an argument is an array, the result is an array with one probability for each of its elements.
+    sentence. If an argument is a numpy array, the result is an array with one probability for each of its elements.
 
     >>> quorum_probability(replicas=5, up=0.99)
     99.999015% probability that at least 3 of 5 replicas are up
     """
+    if up is None:
+        raise ValueError("`up` must be given by name, as in quorum_probability(5, up=0.99).")
+    if isinstance(replicas, list | tuple):
+        raise ValueError(
+            f"`replicas` must be a number, such as 5, got {replicas}. For zones, use `availability`. "
+            f"To compare several sizes, pass np.array({replicas})."
+        )
     counts = _numbers("replicas", replicas, "a whole number from 1 to 1,000,000, such as 5", 1, 1e6, whole=True)
     replicas_up = stats.binom(counts, _fraction("up", up))  # type: ignore[attr-defined]
     needed = _quorum(quorum, counts)
@@ -69,8 +86,8 @@ def quorum_probability(replicas: ArrayLike, quorum: ArrayLike | None = None, up:
 
 def availability(
     replicas: int | Sequence[int],
+    up: ArrayLike | None = None,
     *,
-    up: ArrayLike,
     quorum: int | None = None,
     zone_up: ArrayLike | None = None,
     repair_hours: ArrayLike | None = None,
@@ -137,7 +154,7 @@ def availability(
 
 def commit_latency(
     round_trips_ms: Sequence[float | Distribution],
-    save_ms: float | Distribution,
+    save_ms: float | Distribution | None = None,
     *,
     round_trips_p99_ms: Sequence[float] | None = None,
     save_p99_ms: float | None = None,
@@ -170,6 +187,8 @@ def commit_latency(
     """
     if protocol not in _PROTOCOLS:
         raise ValueError(f"`protocol` must be one of {', '.join(map(repr, _PROTOCOLS))}, got {protocol!r}.")
+    if save_ms is None:
+        raise ValueError("`save_ms` must give the time of a save to disk, as in commit_latency([15, 70], save_ms=2).")
     trips = np.array(round_trips_ms, dtype=object)
     if trips.ndim != 1:
         raise ValueError(
@@ -186,6 +205,10 @@ def commit_latency(
         delays |= {("leader", name): _seconds("round_trips", trip, tail), (name, "leader"): 0}
     write = at_least(int(_quorum(quorum, len(names), dimensions=0)), names)
     system = Deployment(names, delays=delays, disks={"": _seconds("save", save_ms, save_p99_ms)}, write=write)
+    if all(isinstance(each, Real) for each in (*delays.values(), *system.disks.values())):  # A grid would blur this.
+        saves = 2 if protocol in ("consul", "postgresql") and write.threshold > 1 else 1
+        fixed = round(float(sorted([0, *trips])[write.threshold - 1] + saves * cast(float, save_ms)), 9)
+        return FixedLatency(([1], [fixed - 1e-9, fixed]), density=False)
     if protocol == "etcd":
         latency = system.etcd_latency("leader", "leader")
     else:

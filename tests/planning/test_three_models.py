@@ -28,7 +28,7 @@ def test_the_probabilities_are_those_of_counting_every_state(zones, quorum):
     needed, ups = quorum or sum(zones) // 2 + 1, np.array([0, 0.3, 0.9, 1])
     flat, zoned = ([by_enumeration(zones, needed, up, zone_up) for up in ups] for zone_up in (1, 0.95))
     assert quorum_probability(sum(zones), quorum, ups) == pytest.approx(flat)
-    assert availability(sum(zones), up=ups, quorum=quorum) == pytest.approx(flat)
+    assert availability(sum(zones), ups, quorum=quorum) == pytest.approx(flat)
     assert availability(zones, up=ups, zone_up=0.95, quorum=quorum) == pytest.approx(zoned)
 
 
@@ -51,6 +51,17 @@ def test_the_commit_latency_is_that_of_sampled_commits(protocol):
     assert predicted == pytest.approx(measured, rel=0.01)
 
 
+@pytest.mark.parametrize("protocol", ["etcd", "raft", "consul"])
+@pytest.mark.parametrize("quorum", [1, 2, 3])
+def test_fixed_times_give_an_exact_latency_that_nearly_fixed_times_approach(protocol, quorum):
+    fixed, nearly = (
+        commit_latency([70, 15], 2, save_p99_ms=p99, quorum=quorum, protocol=protocol) for p99 in (2, 2.01)
+    )
+    time = round(nearly.median())
+    assert (fixed.median(), fixed.mean(), fixed.std(), fixed.rvs()) == pytest.approx((time, time, 0, time), abs=1e-8)
+    assert (fixed.cdf(time), fixed.sf(time), fixed.cdf(time - 0.001)) == (1, 0, 0)
+
+
 @pytest.mark.parametrize(
     ("result", "text"),
     [
@@ -69,7 +80,10 @@ def test_a_result_prints_as_a_sentence_even_after_pickling(result, text):
 @pytest.mark.parametrize(
     ("mistake", "advice"),
     [
-        (lambda: quorum_probability(5, 0.99), "such as up=0.999"),
+        (lambda: quorum_probability(5, 0.99), "quorum_probability(5, up=0.99)"),
+        (lambda: quorum_probability([2, 2, 1], up=0.99), "For zones, use `availability`"),
+        (lambda: availability(5), "such as up=0.999"),
+        (lambda: commit_latency([15, 70]), "commit_latency([15, 70], save_ms=2)"),
         (lambda: quorum_probability(5, up=99.9), "up=0.999 for 99.9%"),
         (lambda: quorum_probability(5, up="0.99"), "such as up=0.999"),
         (lambda: quorum_probability(5, up=np.nan), "such as up=0.999"),
