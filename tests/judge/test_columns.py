@@ -39,3 +39,8 @@ def test_a_client_in_a_log_may_be_named_by_a_keyword():
 def test_a_report_of_a_lost_update_names_the_levels_that_allow_it():
     history = "{:type :ok :value [[:r :x nil] [:w :x 1]]}\n{:type :ok :value [[:r :x nil] [:w :x 2]]}"
     assert "allowed by read-uncommitted, read-committed\n" in str(judge(history))
+
+
+def test_a_misprinted_heading_gets_the_advice_to_save_as_utf8():
+    with pytest.raises(ValueError, match="save the file as UTF-8"):
+        judge(HEADER.replace("client", "Êëèåíò") + STALE)

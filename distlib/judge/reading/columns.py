@@ -43,7 +43,7 @@ def read_events(parsed: Parsed, chosen: Mapping[str, str], ignored: Collection[s
     def find(name: str) -> Any:
         alike = [column for column in columns if plain(columns[column]) == plain(name)]
         if not alike:
-            raise ValueError(f"no column is called {name}: the columns are {', '.join(columns.values())}")
+            raise ValueError(f"no column is called {name}: the columns are {_listed(columns.values())}")
         return name if name in alike else alike[0]
 
     parts = {field: [name] if name in columns else name.split("+") for field, name in chosen.items()}
@@ -82,6 +82,10 @@ def read_events(parsed: Parsed, chosen: Mapping[str, str], ignored: Collection[s
     return result
 
 
+def _listed(names: Collection[str]) -> str:
+    return ", ".join(names) + ". If they are misprinted, save the file as UTF-8" * (not "".join(names).isascii())
+
+
 def _require_operations(events: Events, choices: Choices) -> None:
     """Raise a ValueError that names all the fields that must be there but aren't, and all the unfamiliar operations."""
     rows, sources = events.rows, events.sources
@@ -112,7 +116,7 @@ def _require_operations(events: Events, choices: Choices) -> None:
         for name, line in [*unfamiliar.items()][:FEW_ROWS]
     ]
     if problems:
-        raise ValueError("\n".join(problems) + f"\nunused columns: {', '.join(events.unused)}" * bool(events.unused))
+        raise ValueError("\n".join(problems) + f"\nunused columns: {_listed(events.unused)}" * bool(events.unused))
 
 
 def _flattened(rows: Rows, paths: Collection[str]) -> Rows:
