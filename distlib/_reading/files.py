@@ -19,8 +19,9 @@ UNCHECKED_BYTES: Final = 2**25
 """Beyond this size, data that has expanded more than `MAX_EXPANSION` times is refused as a decompression bomb."""
 
 COMPRESSIONS: Final = {".gz": "gzip", ".bz2": "bz2", ".xz": "xz", ".lzma": "lzma", ".zst": "zstd", ".zip": "zip"}
-ENCODINGS: Final = ("utf-8", "utf-8-sig", "utf-16", "utf-16-le", "utf-16-be", "utf-32", "cp1252", "gb18030")
-"""Given a free choice, the library takes many more short files in Windows-1252 for something else."""
+_UNICODE: Final = ("utf-8", "utf-8-sig", "utf-16", "utf-16-le", "utf-16-be", "utf-32")
+ENCODINGS: Final = (*_UNICODE, "cp1252", "cp1251", "cp932", "gb18030")
+"""Given a free choice, or Windows-1250 too, the library takes most short files in Windows-1252 for something else."""
 
 
 def read_text(path: str | Path, max_bytes: int | None = None) -> str:

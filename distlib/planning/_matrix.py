@@ -273,7 +273,9 @@ def _check_labels(matrix: Matrix, places: Sequence[str]) -> None:
         for name, line in labels.items():
             for place in () if name in places or name in others else places:
                 if place not in labels and (_places.is_typo(name, place) or counterparts.get(name) == place):
-                    raise matrix.error(f"{name!r} isn't a place in this deployment. Did you mean {place!r}?", line)
+                    advice = "" if (name + place).isascii() else " If it is misprinted, save the file as UTF-8."
+                    cause = f"{name!r} isn't a place in this deployment. Did you mean {place!r}?"
+                    raise matrix.error(cause + advice, line)
 
 
 def _check_symmetry(matrix: Matrix) -> None:

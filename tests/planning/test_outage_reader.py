@@ -265,6 +265,20 @@ def test_a_name_is_the_same_whatever_its_accents_encoding_or_colour():
     assert report(rows)["servers"] == "zürich"
 
 
+@pytest.mark.parametrize(
+    ("encoding", "names", "minutes"), [("cp1251", ("Сервер1", "СЕРВЕР1"), 0), ("cp932", ("アプリ1", "ヂプリ1"), 60)]
+)
+def test_a_legacy_encoding_neither_splits_nor_merges_servers(tmp_path, encoding, names, minutes):
+    rows = [f"{name},{hour},{hour + 0.25}\n" for hour in (1000, 3000, 5000, 7000) for name in names]
+    (tmp_path / "outages.csv").write_bytes("".join(["server,start,end\n", *rows]).encode(encoding))
+    assert report(tmp_path / "outages.csv")["minutes"] == pytest.approx(minutes)
+
+
+def test_names_that_a_wrong_encoding_may_have_split_are_asked_about():
+    with pytest.raises(ValueError, match=r"may be one host.*UTF-8"):
+        report([(name.encode("cp1250").decode("cp1252"), 1000, 6000) for name in ("żywiec1", "ŻYWIEC1")])
+
+
 def test_a_name_in_a_list_keeps_its_commas():
     assert report([(["Search, Europe"], 10, 16)])["minutes"] == 0
 

@@ -30,6 +30,7 @@ _RANGE = re.compile(r"(.*\D)(\d+) ?(?:-|–|\.\.|to) ?(\1)?(\d+)")
 _HOST_LIST = re.compile(r"([^\s\[]+)\[(\d+(?:(?:-|, ?)\d+)*)\](\S*)")  # as Slurm writes it
 _SLASH = re.compile(" ?[/+&] ?")
 _ADDRESS_OR_PLACE = re.compile(r"[\d.:]+$|[\da-f]*:[\da-f]*:|(rack|zone|dc|az)[-_]?\w{1,2}$|(us|eu|ap)-[a-z]+-?\d?\w?$")
+_MISPRINTABLE = re.compile(r"[\x80-\u2dff]")  # In the wrong encoding, two cases of one letter may be unrelated signs.
 _HOST_NAME = re.compile(r"[^\s(\[]*([a-z]_?\d|\w[.-]\w)")
 
 
@@ -58,7 +59,9 @@ class Servers:
         if "same_host" not in settings and (groups := _similar_names(rows)):
             raise Doubt(
                 f"Row {rows[groups[0][1]]}: {groups[0][0]!r} and {groups[0][1]!r} may be one host. "
-                "Each list in 'same_host' holds the names of one host, so remove any name that doesn't belong.",
+                "Each list in 'same_host' holds the names of one host, so remove any name that doesn't belong."
+                + " If a name is misprinted, save the file as UTF-8."
+                * (not "".join(groups[0]).isascii()),
                 [{"same_host": []}, {"same_host": [*groups]}],
             )
 
@@ -252,6 +255,7 @@ def _hosts_by_name(groups: Sequence[object]) -> dict[str, str]:
 
 
 def _host(name: str) -> tuple[str, ...]:
-    """Return the words and numbers of a name, without any scheme, port or leading zeros."""
+    """Return the words and numbers of a name, without any scheme, port, leading zeros or accented letters."""
+    name = _MISPRINTABLE.sub("_", name) if re.search("[a-z]", name) else name
     address = re.fullmatch(r"(?:\w+://)?(\[.*\]|[^:]*)(:\w+(/.*)?)?", name)
     return tuple(re.findall(r"[^\W\d_]+|[1-9]\d*|0(?!\d)", address[1] if address else name))
