@@ -4,7 +4,7 @@ import shlex
 
 import pytest
 
-from distlib.judge import main
+from distlib.judge import judge, main
 
 
 def spans(columns, *rows):
@@ -419,3 +419,16 @@ def test_an_initial_value_that_the_object_cannot_have_is_refused(run):
 
 def test_a_row_that_lacks_a_bar_is_refused_because_its_cells_are_shifted(run):
     assert "line 3 has fewer cells" in run("process|f|value|start|end\na|write|1|0|1\nb|read|1 2|3")[1]
+
+
+@pytest.mark.parametrize("error", ["Connection aborted.", "499", "error after 450 ms", "rollback failed"])
+def test_a_write_whose_error_is_no_rejection_may_have_taken_effect(error):
+    history = spans("value,error", "write,1,", f"write,2,{error}", "read,2,")
+    with pytest.raises(ValueError, match=r"may have had one"):
+        judge(history)
+
+
+@pytest.mark.parametrize("error", ["TransactionAbortedException", "HTTP 409", "rolled back"])
+def test_a_read_of_a_rejected_write_is_a_violation(error):
+    history = spans("value,error", "write,1,", f"write,2,{error}", "read,2,")
+    assert judge(history).verdict.answer == "not linearizable"

@@ -39,14 +39,17 @@ _CONTEXT: Final = (
     r"(?![45]\d\d\b)\d+|err|error|exception|errno|failed|failure|code|status|desc|msg"
     r"|rpc|grpc|non|http|https|java|net|io|i o|os|lang|util"
     r"|concurrent|version|value|sql|redis|etcdserver|context|socket|tcp|dial|connect|connection|conn|network|transport|client|server"
-    r"|gateway|service|peer|host|remote|request|response|reply|operation|op|call|read|write|get|put|cas|compare|lock"
-    r"|transaction|txn|quorum|ack|headers|waiting|awaiting|while|after|for|by|on|to|of|the|a|is|was|due|exceeded|ms|s"
+    r"|gateway|service|peer|host|remote|request|operation|op|call|read|write|get|put|cas|compare|lock"
+    r"|transaction|txn|quorum|by|on|to|of|the|a|is|was|due"
 )
 """Words that leave the meaning of a failure as it is."""
+_WAITING: Final = rf"{_CONTEXT}|response|reply|ack|headers|waiting|awaiting|while|after|for|exceeded|ms|s"
 _TIMEOUT: Final = r"time ?out|e?timed ?out|deadline|indeterminate|no (response|reply)|408|504"
 _REJECTION: Final = (
-    r"reject(ed)?|denied|(econn)?refused|roll(ed)? ?back|conflict|mismatch|busy|precondition|(cas|compare) failed"
-    r"|serialization|deadlock( detected)?|abort(ed)?|(not|wrong) leader|too many requests|bad request|4(?!04|08|10)\d\d"
+    r"reject(ed)?|denied|(econn)?refused|conflict|mismatch|busy|precondition|(cas|compare) failed|serialization"
+    r"|deadlock( detected)?|(not|wrong) leader|too many requests|bad request"
+    r"|^((http|status|code|error) )*4(0[0139]|1[23]|2[239])"
+    r"|(^|transaction |txn |code )(abort(ed)?|rolled back|rollback$)"  # An aborted connection may have had an effect.
 )
 _ERROR: Final = (
     r"unavailable|unreachable|(econn)?reset|broken pipe|epipe|(unexpected )?eof|hang up|lost|crash(ed)?|cancell?ed"
@@ -58,7 +61,7 @@ _FAILED: Final = "err|error|exception|failed|failure"
 
 def _phrase(core: str, others: str) -> str:
     """Return a pattern for phrases that have one of the `core` words, and otherwise only the `others`."""
-    return rf"(?=.*\b({core})\b)(({core}|{others})( |$))++"
+    return rf"(?=.*\b({core})\b)(?>({core}|{others})( |$))+"  # Python 3.11.2 mishandles `++`.
 
 
 MEANINGS: Final = {
@@ -70,8 +73,8 @@ MEANINGS: Final = {
     r"|(http )?20[014]( ok| created| no content)?",
     "nil": _phrase(_ABSENCE, "err|error|exception|key|value|record|item|http|redis|sql|code|status"),
     "fail": rf"fail|failed|failure|false|no|n|full|{_phrase(_REJECTION, _CONTEXT)}",
-    "info": rf"info|unknown|pending|uncertain|{_phrase(_TIMEOUT, f'{_ERROR}|{_CONTEXT}')}",
-    "error": rf"((connection|network|socket|server|io) )?({_FAILED})|{_phrase(_ERROR, f'{_REJECTION}|{_CONTEXT}')}",
+    "info": rf"info|unknown|pending|uncertain|{_phrase(_TIMEOUT, f'{_ERROR}|{_WAITING}')}",
+    "error": rf"((connection|network|socket|server|io) )?({_FAILED})|{_phrase(_ERROR, f'{_REJECTION}|{_WAITING}')}",
 }
 """What a status says, by the first pattern that matches all of it. An "end" says nothing about the outcome of its
 operation, "none" stands for an empty cell, and an "error" doesn't say whether the operation may have taken effect."""
