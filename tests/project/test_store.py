@@ -10,7 +10,7 @@ from distlib.project.grader.student_process import Student
 from distlib.project.store import PROJECT
 from distlib.runtimes import shrinking
 from tests.project import solution
-from tests.project.grading import STORES, changed_store, first_failure, scenarios_of
+from tests.project.grading import STORES, changed_store, checks_of, first_failure, scenarios_of
 from tests.project.mistakes import CHANGED, IGNORES, MISTAKES, SMALL_READ_QUORUM, excerpts
 
 COMPLETE_STORE = "further"
@@ -86,6 +86,12 @@ def test_a_store_with_one_wrong_line_loses_points(name, monkeypatch):
     style, right, wrong, part, hint = CHANGED[name]
     says = first_failure(changed_store(style, right, wrong, monkeypatch), scenarios_of(part)).says
     assert all(excerpt in says for excerpt in excerpts(hint)), says
+
+
+@pytest.mark.slow
+def test_a_swap_within_a_group_that_checks_only_its_first_lock_is_diagnosed(monkeypatch):
+    given = changed_store("../designs/from_handout.py", "if self.serves(second):", "if self.owns(second):", monkeypatch)
+    assert "needs both of its keys to be free" in first_failure(given, checks_of(8)).says
 
 
 def points_of(given, checks):

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
+from itertools import product
 from typing import Any
 
 from distlib.project._names import group_of, is_first_server
@@ -11,8 +12,8 @@ from distlib.runtimes.trace import Event, Kind, Trace
 
 BEGIN = (
     "To get started, let the group that owns the alphabetically first key act as the coordinator. It locks its key, "
-    "ignoring other requests for it, and sends the value to the servers in `others`. They store that value in their "
-    "own key and send back the previous one."
+    "and asks the servers in `others` to lock theirs and report its value. Once it knows both values, it updates its "
+    "own key, and tells the other group to do the same."
 )
 
 
@@ -37,11 +38,8 @@ def explain_swap(trace: Trace) -> str:
     last = swaps(trace)[-1]
     if are_together(trace, last):
         _, one, two = last.value.operation
-        if len(held := {key, other} & {one, two}) == 1:
-            return (
-                f"Client {last.node} swaps {one} and {two} while {min(held)} may still be locked for the swap of {key} "
-                f"and {other}. Ignore the request until the lock is released, since {last.node} will keep retrying."
-            )
+        if said := _swaps_locked_key(trace):
+            return said
         if sum(event.value == last.value for event in trace.of(Kind.DELIVER)) > 1:
             return (
                 f"The request to swap {one} and {two} arrives twice, so the keys may have been swapped back. "
@@ -77,6 +75,21 @@ def explain_swap(trace: Trace) -> str:
         "A request may have been served in the middle of a swap. A group must keep its key locked, ignoring reads as "
         "well as writes, from the moment it agrees to the swap until it learns the outcome."
     )
+
+
+def _swaps_locked_key(trace: Trace) -> str:
+    """Return a hint if a swap within one group shares a key with a swap across the groups, or ""."""
+    within = [swap for swap in swaps(trace) if are_together(trace, swap)]
+    across = [swap for swap in swaps(trace) if swap not in within]
+    for local, locking in product(within, across):
+        keys, locked = local.value.operation[1:], locking.value.operation[1:]
+        if len(shared := {*keys} & {*locked}) == 1:
+            return (
+                f"Client {local.node} swaps {' and '.join(keys)} while {min(shared)} may still be locked for the swap "
+                f"of {' and '.join(locked)}. A swap within one group needs both of its keys to be free. Otherwise, "
+                f"skip the request, since {local.node} will keep retrying."
+            )
+    return ""
 
 
 def is_successor(one: Told, leader: str, since: Event) -> bool:

@@ -79,7 +79,10 @@ def _single_server_silent(trace: Trace, client: str) -> str:
     """Return a guess at why a server without peers doesn't reply to a client, or ""."""
     answered = [event for event in trace.of(Kind.SEND) if isinstance(event.value, Answer)]
     if not answered and trace.of(Kind.TIMER, node="s1"):
-        return "Does s1 ever become the leader? A single server is a majority by itself, so it needs no other votes."
+        return (
+            "Does s1 ever become the leader, and does it commit its entries? A single server is a majority by itself, "
+            "so it mustn't wait for a Vote or an Appended."
+        )
     if not answered:
         return "The server never replies to any request. `on_request` should send an `Answer` to the client."
     serial = 1 + len(trace.of(Kind.COMPLETE, node=client))
@@ -332,8 +335,8 @@ def memory(turn: Turn) -> Iterator[str]:
     if turn.servers == 1 and turn.kind is Kind.START and any(isinstance(each.got, Request) for each in turn.past):
         yield (
             f"{turn.server} restarts in this run, so it has probably lost some of its state. `on_start` "
-            "receives only what you last saved, so save both the values and the last reply to each client before you "
-            "send a reply."
+            "receives only what you last saved, so save both the values and the last reply to each client, in a "
+            "single `Save`, before you send a reply."
         )
 
 

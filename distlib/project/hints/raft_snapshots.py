@@ -193,7 +193,7 @@ def _unconfirmed_read(trace: Trace, asked: Event, since: list[Event], term: int)
         return (
             f"{deposed} Since the read arrived, it has heard only from {' and '.join(peers)}, which makes "
             f"{1 + len(peers)} of {servers} servers. The read quorum must be a majority, so check how many "
-            "confirmations you wait for."
+            "confirmations you wait for, and that a follower counts only once, however often it confirms."
         )
     later = {(event.node, event.value) for event in trace.of(Kind.SEND) if event.number > asked.number}
     fresh = {event.peer for event in since if (event.peer, event.value) in later}
