@@ -94,6 +94,13 @@ def test_a_swap_within_a_group_that_checks_only_its_first_lock_is_diagnosed(monk
     assert "needs both of its keys to be free" in first_failure(given, checks_of(8)).says
 
 
+@pytest.mark.slow
+def test_the_handouts_design_may_log_every_message_from_the_other_group(monkeypatch):
+    shortcut = "(self, replies) if store == self.store else self.propose"
+    given = changed_store("../designs/from_handout.py", shortcut, "self.propose", monkeypatch)
+    assert first_failure(given, [*scenarios_of(7), *scenarios_of(8)]) is None
+
+
 def points_of(given, checks):
     """Return the points that a store gets for each of the checks."""
     with Student(given) as student:
