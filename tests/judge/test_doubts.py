@@ -432,3 +432,9 @@ def test_a_write_whose_error_is_no_rejection_may_have_taken_effect(error):
 def test_a_read_of_a_rejected_write_is_a_violation(error):
     history = spans("value,error", "write,1,", f"write,2,{error}", "read,2,")
     assert judge(history).verdict.answer == "not linearizable"
+
+
+def test_an_unknown_column_may_show_that_a_rejected_operation_took_effect():
+    history = spans("value,status,upstream", "write,1,200,200", 'write,2,412,"504, 412"', "read,2,200,200")
+    with pytest.raises(ValueError, match=r"the column upstream"):
+        judge(history)

@@ -279,6 +279,27 @@ def test_names_that_a_wrong_encoding_may_have_split_are_asked_about():
         report([(name.encode("cp1250").decode("cp1252"), 1000, 6000) for name in ("żywiec1", "ŻYWIEC1")])
 
 
+def sheet(*lines):
+    return report([line.split(",") for line in lines], ("2025-01-01", "2026-01-01 06:00 UTC"))
+
+
+def test_a_column_of_units_belongs_to_the_durations():
+    rows = "db1,2025-03-14 09:00,4,hours", "db2,2025-03-14 12:00,120,minutes"
+    assert sheet("Host,Start,Downtime,Unit", *rows)["minutes"] == 60
+
+
+def test_a_column_that_asks_whether_the_server_was_down_is_not_ignored():
+    rows = "db1,2025-03-14 09:00,2025-03-14 13:00,Yes", "db2,2025-03-14 12:00,2025-03-14 14:00,No"
+    with pytest.raises(ValueError, match="some rows may be no outages"):
+        sheet("Server,Start,End,Server down?", *rows)
+
+
+def test_an_end_that_may_be_in_the_afternoon_is_not_moved_to_the_next_morning():
+    with pytest.raises(ValueError, match="'1:00' may be in the afternoon"):
+        sheet("Date,Server,Down,Up", "3/14/2025,db1,9:00,1:00", "3/14/2025,db2,12:00,2:00")
+    assert sheet("Date,Server,Down,Up", "3/14/2025,db1,21:00,1:00", "3/14/2025,db2,23:00,2:00")["minutes"] == 120
+
+
 def test_a_name_in_a_list_keeps_its_commas():
     assert report([(["Search, Europe"], 10, 16)])["minutes"] == 0
 

@@ -41,7 +41,7 @@ class Statuses:
         if error is not None and all(map(_is_vague, cells)):
             return self._error(error, record, has_failed=bool(cells))
         meanings = [self.status(cell, record) for cell in cells if error is None or not _is_vague(cell)]
-        meaning = next((meaning for meaning in meanings if meaning != "ok"), "ok")
+        meaning = "info" if "info" in meanings else next((meaning for meaning in meanings if meaning != "ok"), "ok")
         if error is not None and meaning == "ok":  # The status may be that of the transport alone.
             return self._error(error, record, has_failed=any(map(_is_vague, cells)), is_contradicted=True)
         return str(meaning_of(error)) if error is not None and meaning_of(error) in ("info", "nil") else meaning

@@ -8,6 +8,7 @@ from typing import Any, TypeAlias
 
 from distlib._reading.doubts import Doubt, Settings
 from distlib._reading.times import TIME_OF_DAY, has_no_value, is_date, unit_in
+from distlib._time_units import SECONDS
 from distlib.planning._files import shortened, suggestion
 from distlib.planning._outages import headings, states
 from distlib.planning._outages.headings import best, core, fits, words
@@ -73,12 +74,21 @@ def choose_columns(table: Table, settings: Settings) -> Roles:
     times = finder.times()
     roles = {"server": named.get("server") or finder.server(times), **times}
     roles |= {role: named[role] for role in ("state", "fault", "ignore") if role in named}
+    if len(roles.get("duration", ())) == 1:
+        roles["duration"] += _units_of(table, roles["duration"][0])
     length, number = table.shortest
     if lacking := [role for role, columns in roles.items() if max(columns) >= length and role != "ignore"]:
         raise ValueError(f"Row {number} has no cell for the {lacking[0]}. Add one, even if it is empty.")
     if any(map(settings.get, ("state", "down", "up"))) and len(roles.get("state", ())) != 1:
         raise ValueError(f"`columns` needs a single column as the 'state'. {_listed(table)}")
     return roles
+
+
+def _units_of(table: Table, duration: int) -> Columns:
+    """Return the next column, if it gives the unit of each duration."""
+    pairs = (row.cells[duration : duration + 2] for row in table.rows)
+    units = {pair[-1].lower() for pair in pairs if not has_no_value(pair[0])}
+    return (duration + 1,) if units and units <= SECONDS.keys() else ()
 
 
 def naming(table: Table, **roles: Columns) -> Settings:

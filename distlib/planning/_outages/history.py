@@ -25,6 +25,7 @@ _SIDES = "start", "end"
 _LETTERS_OF_NAMES = 60
 _ROUNDING_HOURS = 1.01 / 60  # Durations are often given in whole minutes.
 _WEEK_HOURS = 7 * 24
+_HALF_A_DAY = re.compile(r"([1-9]|1[01])[:.][\d:]+")
 _STILL_DOWN = {"ongoing", "still down", "down", "problem", "firing"}
 _OPEN = {"open", "active", "triggered", *_STILL_DOWN}  # A ticket can stay open after its server has recovered.
 _EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
@@ -245,8 +246,14 @@ class _Reading:
             if self.settings["last_day"] == ["excluded"] and in_hours(end) == hours:
                 raise ValueError("It ends on the day on which it starts, so the 'last_day' can't be 'excluded'.")
             return hours, in_hours(end) + 24 * (self.settings["last_day"] == ["included"])
-        shares_date = start or roles["end"][0] == roles["start"][0]
-        return hours, in_hours(end) + 24 * bool(shares_date and in_hours(end) < hours)
+        passes_midnight = bool(start or roles["end"][0] == roles["start"][0]) and in_hours(end) < hours
+        if (
+            passes_midnight
+            and hours < in_hours(end) + 12
+            and _HALF_A_DAY.fullmatch(clock := row.cells[roles["end"][-1]])
+        ):
+            raise ValueError(f"The end {clock!r} may be in the afternoon, or on the next morning. Add AM or PM.")
+        return hours, in_hours(end) + 24 * passes_midnight
 
     # ---- Doubts that the rows raise ----
 

@@ -73,7 +73,9 @@ def holds_states(table: Table, column: int) -> bool:
     cells = table.counts(column) if few_words(table, [column]) else ()
     has_state = any(says_down(cell) is not None or _KIND_OF_OUTAGE.fullmatch(words(cell)) for cell in cells)
     has_kinds = len(cells) > 1 and fits("(outage |incident )?(type|kind|impact|resolution)$", table.header[column])
-    return has_state or has_kinds or fits(f"{headings.VERDICT}|{headings.FLAG}", table.header[column])
+    is_flag = len(cells) > 1 and all(words(cell) in FLAGS for cell in cells if cell)
+    asks_state = is_flag and not (UP | _FAILURE).isdisjoint(words(table.header[column]).split())
+    return has_state or has_kinds or asks_state or fits(f"{headings.VERDICT}|{headings.FLAG}", table.header[column])
 
 
 def is_understood(state: str, heading: str) -> bool:
