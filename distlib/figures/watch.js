@@ -113,6 +113,7 @@
   };
   // Otherwise JupyterLab takes these keys for its own commands.
   for (const control of [play, addOne, plot]) control.dataset.lmSuppressShortcuts = "true";
+  for (const part of all("[hidden]")) part.hidden = false;
   still.addEventListener("change", () => still.matches && finish());
   addEventListener("beforeprint", finish);
   reset();

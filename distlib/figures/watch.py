@@ -22,7 +22,7 @@ __all__ = ["Run", "Trials", "Watch"]
 WIDTH, HEIGHT, TOP, FLOOR = 360, 312, 44, 202  # in pixels; the piles stand on FLOOR, and stay below TOP
 BAR_LEFT, BAR_WIDTH = 72, 156
 RARE = 2  # With fewer expected failures than this, the runs say little about their probability.
-BUTTONS = """<div class="ds-buttons"><button type="button"><span>Run the simulation</span><span>Pause</span>\
+BUTTONS = """<div class="ds-buttons" hidden><button type="button"><span>Run the simulation</span><span>Pause</span>\
 <span>Continue</span><span>Replay</span></button><button type="button">Add one</button></div>"""
 
 
@@ -114,8 +114,8 @@ class Watch(Interactive):
         return (
             f'<div class="ds-side">{BUTTONS}<div class="ds-card{" is-failed" if has_failed else ""}">'
             f"{scroll_box(picture, f'{self.identifier}-run', run.words)}"
-            f"<p><b>{escape(self.run.capitalize())} {number}</b><span>{escape(run.words)}</span></p></div>"
-            '<p class="ds-hint">Point at any dot to see its run.</p></div>'
+            f"<p><b>{escape(self.run.capitalize())} {number}</b> <span>{escape(run.words)}</span></p></div>"
+            '<p class="ds-hint" hidden>Point at any dot to see its run.</p></div>'
         )
 
 

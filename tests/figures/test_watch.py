@@ -8,6 +8,7 @@ from scipy import stats
 from distlib import Dial
 from distlib.figures import svg
 from distlib.figures.watch import Run, Trials, Watch
+from tests.repository import NOTEBOOKS
 from tools.stored_figures import inlined, stored
 from tools.translate import PROGRAM, table_of
 from tools.translation.segments import Words, in_output
@@ -56,3 +57,9 @@ def test_the_controls_and_the_verdicts_are_translated():
     assert not re.findall(
         r">(?:Run the|Pause|Continue|Replay|Add one|Point|predicted|simulated|scipy's)|too rare|chance", shown
     )
+
+
+def test_the_books_simulations_agree_with_their_models_at_every_setting():
+    texts = {path.stem: path.read_text(encoding="utf-8") for path in NOTEBOOKS}
+    assert "Simulation and model agree" in texts["planning"]
+    assert [name for name, text in texts.items() if "Simulation and model disagree" in text] == []
