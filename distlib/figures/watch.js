@@ -4,11 +4,10 @@
   if (!figure || figure.dataset.state) return;
   const one = (selector) => figure.querySelector(selector), all = (selector) => [...figure.querySelectorAll(selector)];
   const table = JSON.parse(all("script[type='application/json']").at(-1).textContent);
-  const [play, addOne] = all(".ds-buttons > button"), [card, title, words] = all(".ds-card, .ds-card p > *");
+  const [play, addOne] = all(".ds-buttons > button"), [card, title, words] = all(".ds-card, .ds-card p > b, .ds-card p > span");
   const plot = one(".ds-stage > .ds-scroll"), still = matchMedia("print, (prefers-reduced-motion: reduce)");
-  const SLOW_MS = 1300, FALL_MS = 500, PICTURE_MS = 400;
-  const FASTEST_MS = 4000 / table.runs[0].length;
-  let runs, verdict, dots, ring, landed, shown, timer;
+  const PLAY_MS = 10000, AFTER_SLIDER_MS = 1200, FALL_MS = 450, PICTURE_MS = 350;
+  let runs, verdict, dots, ring, landed, shown, request;
 
   const circle = (attributes) => {
     const made = document.createElementNS("http://www.w3.org/2000/svg", "circle");
@@ -17,7 +16,7 @@
   };
   const hasFailed = (dot) => dot.matches(".ds-bad");
   function enter(state) {
-    clearTimeout(timer);
+    cancelAnimationFrame(request);
     figure.dataset.state = state;
     words.ariaLive = state === "playing" ? "off" : "polite";
     one(".ds-verdict").textContent = verdict;
@@ -29,25 +28,25 @@
     words.textContent = one(".ds-card desc").textContent = table.parts[sentence];
     title.textContent = title.textContent.replace(/\d+/, number + 1);
     card.classList.toggle("is-failed", hasFailed(dot));
+    ring.classList.toggle("ds-bad", hasFailed(dot));
     for (const name of ["cx", "cy"]) ring.setAttribute(name, dot.getAttribute(name));
   }
   function tally() {
     const failed = dots.slice(0, landed).filter(hasFailed).length, share = failed / (landed || 1);
-    const [bar, number] = one(".ds-tally").children, { scale, most } = one(".ds-tally").dataset;
-    bar.setAttribute("width", Math.min(scale * share, most));
+    const [bar, number] = one(".ds-tally").children;
+    bar.setAttribute("width", share * one(".ds-tally").dataset.width);
     number.textContent = landed ? `${failed}/${landed} = ${(100 * share).toFixed(1)}%` : "?";
   }
   function fall(element, dot) {
-    const from = `translateY(${28 - dot.getAttribute("cy")}px)`;
+    const from = `translateY(${Math.min(46, dot.getAttribute("cy")) - dot.getAttribute("cy")}px)`;
     if (!still.matches) element.animate({ transform: [from, "none"] }, { duration: FALL_MS, easing: "ease-in" });
   }
-  function drop(isShown) {
-    const dot = dots[landed++];
-    one(".ds-landed").append(dot);
-    fall(dot, dot);
+  // Let the runs fall until `count` have landed, and perhaps show the last one.
+  function drop(count, isShown) {
+    for (; landed < count; landed++) fall(one(".ds-landed").appendChild(dots[landed]), dots[landed]);
     if (isShown) {
       show(landed - 1);
-      fall(ring, dot);
+      fall(ring, dots[landed - 1]);
     }
     tally();
   }
@@ -58,13 +57,21 @@
     tally();
     show(dots.some(hasFailed) ? dots.findLastIndex(hasFailed) : landed - 1);
   }
-  // The pauses shrink, except after an early first failure. The picture changes slowly enough not to flicker.
-  function run(pause, sincePicture = Infinity) {
-    if (landed === dots.length) return finish();
-    const lingers = pause > SLOW_MS / 10 && landed === dots.findIndex(hasFailed);
-    const isShown = lingers || sincePicture >= PICTURE_MS, wait = lingers ? 1.5 * SLOW_MS : pause;
-    drop(isShown);
-    timer = setTimeout(run, wait, Math.max(FASTEST_MS, 0.86 * pause), (isShown ? 0 : sincePicture) + wait);
+  // The number of runs grows exponentially with time. The picture changes slowly enough not to flicker.
+  function run(duration) {
+    const begun = performance.now() - duration * Math.log(landed + 1) / Math.log(dots.length);
+    let pictured = -Infinity;
+    enter("playing");
+    (function advance() {
+      const now = performance.now(), count = Math.floor(dots.length ** ((now - begun) / duration));
+      if (count >= dots.length) return finish();
+      if (count > landed) {
+        const isShown = now - pictured >= PICTURE_MS;
+        if (isShown) pictured = now;
+        drop(count, isShown);
+      }
+      request = requestAnimationFrame(advance);
+    })();
   }
   function reset() {
     const frame = all(".ds-dial > input").reduce((index, dial) => index * (Number(dial.max) + 1) + Number(dial.value), 0);
@@ -76,7 +83,7 @@
       return circle({ cx: x, cy: y, r: 0.41 * pitch, class: `ds-fill ${piles[pile].classList[1]}` });
     });
     all(".ds-ring").forEach((old) => old.remove());
-    one(".ds-frame").append(ring = circle({ r: pitch / 2 + 3, class: "ds-ring" }));
+    one(".ds-frame").append(ring = circle({ r: 5, class: "ds-ring ds-accent" }));
     one(".ds-landed").replaceChildren();
     enter("ready");
     show(0);
@@ -85,20 +92,19 @@
   play.onclick = () => {
     if (figure.dataset.state === "playing") return enter("paused"), show(landed - 1);
     if (landed === dots.length) reset();
-    enter("playing");
-    run(SLOW_MS * 0.86 ** landed);
+    run(PLAY_MS);
   };
   addOne.onclick = () => {
+    if (figure.dataset.state === "playing") return finish();
     if (landed === dots.length) reset();
     enter("paused");
-    drop(true);
+    drop(landed + 1, true);
     if (landed === dots.length) finish();
   };
   figure.addEventListener("input", () => {
     reset();
     if (still.matches) return finish();
-    enter("playing");
-    run(SLOW_MS / 10);
+    run(AFTER_SLIDER_MS);
   });
   // A reader who points at a dot, or steps through the dots with the arrow keys, sees its run.
   plot.onpointermove = plot.onpointerdown = ({ clientX, clientY }) => {
@@ -107,13 +113,15 @@
     const distances = dots.slice(0, landed).map((dot) => Math.hypot(dot.cx.baseVal.value - at.x, dot.cy.baseVal.value - at.y));
     if (Math.min(...distances) < 16) show(distances.indexOf(Math.min(...distances)));
   };
-  plot.onkeydown = ({ key }) => {
+  plot.parentNode.onkeydown = ({ key }) => {
     const by = { ArrowLeft: -1, ArrowRight: 1 }[key];
     if (by && landed) show((shown + by + landed) % landed);
   };
   // Otherwise JupyterLab takes these keys for its own commands.
   for (const control of [play, addOne, plot]) control.dataset.lmSuppressShortcuts = "true";
   for (const part of all("[hidden]")) part.hidden = false;
+  plot.ariaLabel = one(".ds-hint").textContent;
+  one(".ds-card > .ds-scroll").tabIndex = -1;
   still.addEventListener("change", () => still.matches && finish());
   addEventListener("beforeprint", finish);
   reset();

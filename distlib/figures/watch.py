@@ -15,7 +15,7 @@ import numpy as np
 
 from distlib.figures.figure import Frame, Shown, resource, scroll_box, squeeze
 from distlib.figures.interactive import Dial, Interactive, json_script
-from distlib.figures.svg import Drawing, circle, element, escape, group, path_data, rectangle, segment, text
+from distlib.figures.svg import Drawing, circle, element, escape, group, path, path_data, rectangle, segment, text
 
 __all__ = ["Run", "Trials", "Watch"]
 
@@ -23,7 +23,8 @@ WIDTH, HEIGHT, TOP, FLOOR = 360, 312, 44, 202  # in pixels; the piles stand on F
 BAR_LEFT, BAR_WIDTH = 72, 156
 RARE = 2  # With fewer expected failures than this, the runs say little about their probability.
 BUTTONS = """<div class="ds-buttons" hidden><button type="button"><span>Run the simulation</span><span>Pause</span>\
-<span>Continue</span><span>Replay</span></button><button type="button">Add one</button></div>"""
+<span>Continue</span><span>Replay</span></button><button type="button"><span class="ds-add">Add one</span>\
+<span>Skip to the end</span></button></div>"""
 
 
 class Run(NamedTuple):
@@ -65,22 +66,21 @@ class Watch(Interactive):
 
     def _finished(self, **settings: Any) -> Frame:
         """Draw the picture in which every run has landed."""
-        runs, sf, edges, limit, summary, whole = self.simulate(**settings)
+        runs, sf, edges, limit, summary, _ = trials = self.simulate(**settings)
         if limit not in edges:
             raise ValueError(f"`limit` must be one of the edges {list(edges)}, got {limit!r}")
         counts = np.bincount(np.searchsorted(edges, [run.value for run in runs]), minlength=len(edges) + 1)
         step, first_bad, predicted = WIDTH / len(counts), list(edges).index(limit) + 1, float(sf(limit))
-        # A pile that holds a single value is labelled in its middle.
-        ticks = [*enumerate([*edges, len(edges)] if whole else edges, start=1)][:: len(edges) // 8 + 1]
         is_rare = predicted * len(runs) < RARE
         drawn = (
             group([rectangle(step * first_bad, 24, WIDTH - step * first_bad, FLOOR - 24, "ds-tint ds-dim")], "ds-bad"),
             text(WIDTH - 6, 40, self.failures, "ds-e ds-bad"),
             text(WIDTH - 6, 58, f"too rare to see in {len(runs)} runs", "ds-e ds-strong") if is_rare else "",
-            circle((5, 9), 3.5, "ds-fill ds-accent") + text(14, 13, f"one simulated {self.run}"),
-            segment((206, 9), (224, 9), "ds-line") + text(230, 13, "scipy's prediction"),
+            circle((4, 9), 3.5, "ds-fill ds-accent") + circle((13, 9), 3.5, "ds-fill ds-bad"),
+            text(22, 13, f"one simulated {self.run}"),
+            segment((204, 9), (222, 9), "ds-line") + text(228, 13, "predicted by scipy"),
             segment((0, FLOOR + 1), (WIDTH, FLOOR + 1), "ds-thin ds-soft"),
-            *(text(step * (at - (whole or tick == 0) / 2), FLOOR + 17, f"{tick:.0f}", "ds-m") for at, tick in ticks),
+            *(text(step * at, FLOOR + 17, label, "ds-m") for at, label in _ticks(trials)),
             text(WIDTH / 2, FLOOR + 35, self.x_label, "ds-m ds-soft") + text(0, FLOOR + 62, self.failures, "ds-strong"),
             *_piles(counts, -len(runs) * np.diff([1, *map(sf, edges), 0]), first_bad),
             *_bars(predicted, int(counts[first_bad:].sum()), len(runs)),
@@ -114,9 +114,23 @@ class Watch(Interactive):
         return (
             f'<div class="ds-side">{BUTTONS}<div class="ds-card{" is-failed" if has_failed else ""}">'
             f"{scroll_box(picture, f'{self.identifier}-run', run.words)}"
-            f"<p><b>{escape(self.run.capitalize())} {number}</b> <span>{escape(run.words)}</span></p></div>"
-            '<p class="ds-hint" hidden>Point at any dot to see its run.</p></div>'
+            f"<p><b data-runs='{len(trials.runs)}'>{escape(self.run.capitalize())} {number}</b> "
+            f"<span>{escape(run.words)}</span><i hidden>Each run appears here, and falls into the plot as a dot.</i>"
+            "</p></div>"
+            '<p class="ds-hint" hidden>Pick any dot, or use the ← → keys.</p></div>'
         )
+
+
+def _ticks(trials: Trials) -> list[tuple[float, str]]:
+    """Return the axis's labels, with their places in piles from the left. Narrow piles are labelled at their edges."""
+    edges, last = trials.edges, len(trials.edges)
+    if trials.whole:
+        labels = [*map(str, edges), f"{last}+" if trials.sf(last) > 0 else str(last)]
+    elif last < 8:
+        labels = [*(f"≤ {edge:.0f}" if edge else "0" for edge in edges), f"> {edges[-1]:.0f}"]
+    else:
+        return [*((at + 1, f"{edges[at]:.0f}") for at in range(0, last - 1, 2)), (last + 0.5, f"{edges[-1]:.0f}+")]
+    return [(pile + 0.5, label) for pile, label in enumerate(labels)]
 
 
 def _piles(counts: Any, expected: Any, first_bad: int) -> Iterator[str]:
@@ -137,29 +151,40 @@ def _piles(counts: Any, expected: Any, first_bad: int) -> Iterator[str]:
             f'stroke-dashoffset="{pitch / 2}" '
             f'd="{"".join(path_data([(left, y), (left + dots * pitch, y)]) for y, dots in rows)}"/>'
         )
-        lines += segment((left, FLOOR - height), (left + width, FLOOR - height), "ds-line")
+        lines += segment((left, FLOOR - height), (left + width, FLOOR - height), "ds-line") if height > 1 else ""
     yield group([], "ds-landed") + lines
 
 
 def _bars(predicted: float, failed: int, runs: int) -> Iterator[str]:
     """Compare the predicted and the simulated share of failed runs."""
-    scale, y = BAR_WIDTH / min(1, max(2 * predicted, 0.02)), FLOOR + 71
+    y, (low, high) = FLOOR + 71, _allowed(runs, predicted)
     for top, label in ((y, "predicted"), (y + 20, "simulated")):
         yield text(0, top + 11, label) + rectangle(BAR_LEFT, top, BAR_WIDTH, 13, "ds-tint ds-soft")
     percent = np.format_float_positional(100 * predicted, 3, fractional=False, trim="-")
-    yield rectangle(BAR_LEFT, y, scale * predicted, 13, "ds-fill ds-soft")
+    yield rectangle(BAR_LEFT, y, BAR_WIDTH * predicted, 13, "ds-fill ds-soft")
     yield text(WIDTH, y + 11, f"{percent}%" if predicted > 1e-9 else "≈ 0%", "ds-e ds-strong")
-    bar = rectangle(BAR_LEFT, y + 20, min(BAR_WIDTH, scale * failed / runs), 13, "ds-fill ds-bad")
+    bar = rectangle(BAR_LEFT, y + 20, BAR_WIDTH * failed / runs, 13, "ds-fill ds-bad")
     share = text(WIDTH, y + 31, f"{failed}/{runs} = {failed / runs:.1%}", "ds-e ds-strong")
-    yield element("g", bar + share, class_="ds-tally", data_scale=scale, data_most=BAR_WIDTH)
-    yield segment((BAR_LEFT + scale * predicted, y - 3), (BAR_LEFT + scale * predicted, y + 36), "ds-line")
+    yield element("g", bar + share, class_="ds-tally", data_width=BAR_WIDTH)
+    for left, right, top in (
+        (BAR_LEFT + BAR_WIDTH * low / runs, BAR_LEFT + BAR_WIDTH * high / runs, y + 22),
+        (226, 244, y - 18),
+    ):
+        corners = [(left, top), (left, top + 9), (left, top + 4.5), (right, top + 4.5), (right, top), (right, top + 9)]
+        yield path(corners, "ds-thin")
+    yield text(250, y - 9, "range of chance", "ds-soft")
+
+
+def _allowed(runs: int, predicted: float) -> Any:
+    """Return the fewest and the most failures that chance explains, at the level of a claim's three standard errors."""
+    stats: Any = import_module("scipy.stats")  # It is slow to import, and tools need only our style sheet.
+    return stats.binom.interval(0.997, runs, predicted)
 
 
 def _verdict(trials: Trials) -> str:
-    """Say whether chance explains the number of failed runs, at the level of a claim's three standard errors."""
+    """Say whether chance explains the number of failed runs."""
     failed, predicted = sum(run.value > trials.limit for run in trials.runs), float(trials.sf(trials.limit))
-    stats: Any = import_module("scipy.stats")  # It is slow to import, and tools need only our style sheet.
-    low, high = stats.binom.interval(0.997, len(trials.runs), predicted)
+    low, high = _allowed(len(trials.runs), predicted)
     found = f"{failed} of {len(trials.runs)} runs failed, and chance allows {low:.0f} to {high:.0f}."
     if not low <= failed <= high:
         return f"✗ Simulation and model disagree: {found}"

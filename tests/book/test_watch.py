@@ -25,20 +25,23 @@ def test_the_keyboard_steps_through_the_runs_and_plays_them_to_the_verdict(page)
     for _ in range(3):
         page.get_by_role("button", name="Add one").press("Enter")
     assert state(page) == (3, "1/3 = 33.3%")
-    assert page.locator(".is-failed p > *").all_inner_texts() == ["Day 3", "2 <down>"]
+    assert page.locator(".is-failed p > :visible").all_inner_texts() == ["Day 3", "2 <down>"]
     page.locator(".ds-stage > .ds-scroll").press("ArrowLeft")
     assert page.locator(".ds-scene").text_content() == "xx"
     assert not page.locator(".ds-verdict").is_visible()
     page.get_by_role("button", name="Continue").press("Space")
-    page.clock.run_for(30_000)
+    page.clock.fast_forward(11_000)
     assert state(page) == (40, "8/40 = 20.0%")
     assert page.locator(".ds-verdict").inner_text().startswith("✓")
 
 
 def test_a_slider_starts_the_runs_again_and_printing_finishes_them(page):
-    page.get_by_role("button", name="Add one").click()
+    page.clock.pause_at("2100-01-01")
+    page.get_by_role("button", name="Run the simulation").press("Enter")
+    page.get_by_role("button", name="Skip to the end").press("Enter")
+    assert state(page) == (40, "8/40 = 20.0%")
     page.get_by_role("slider").press("ArrowLeft")
-    assert page.get_by_role("button", name="Pause").is_visible()
+    assert page.locator("figure").get_attribute("data-state") == "playing"
     page.emulate_media(media="print")
     page.locator("[data-state=finished]").wait_for()
     assert state(page) == (40, "0/40 = 0.0%")
@@ -50,4 +53,4 @@ def test_reduced_motion_shows_the_finished_picture_whose_dots_can_be_pointed_at(
     page.reload()
     assert state(page) == (40, "8/40 = 20.0%")
     page.locator(".ds-landed > circle").nth(7).hover(force=True)
-    assert page.locator(".ds-card p > *").all_inner_texts() == ["Day 8", "3 <down>"]
+    assert page.locator(".ds-card p > :visible").all_inner_texts() == ["Day 8", "3 <down>"]
