@@ -5,7 +5,7 @@ from __future__ import annotations
 import ast
 import os
 import sys
-from collections.abc import Mapping, Sequence
+from collections.abc import Container, Mapping, Sequence
 from contextlib import AbstractContextManager, nullcontext, redirect_stdout, suppress
 from functools import cache, partial
 from importlib import import_module
@@ -101,7 +101,7 @@ def run(sources: Sequence[str], edits: Sequence[tuple[int, str]], draws: bool, i
         report["needsRestart"] = True
     except (Exception, SystemExit, OutOfTime) as error:
         is_explained = bool(check and check.answer)
-        report["failed"] = _show_error(error, sources[: len(history.done) + 1], is_explained=is_explained)
+        report["failed"] = _show_error(error, sources[: len(history.done) + 1], originals, is_explained=is_explained)
     report["unfinished"] = sorted(each for each in failures.items() if each[0] < len(history.done))
     IPython.display.display({REPORT: report}, raw=True)
 
@@ -189,11 +189,14 @@ def _show(source: str, check: Check | None, *, draws: bool) -> None:
         IPython.display.display({"text/html": picture}, raw=True)
 
 
-def _show_error(error: Any, sources: Sequence[str], *, is_explained: bool) -> int:
-    """Display an error unless an answer has, and return the number of the cell that contains the faulty line."""
+def _show_error(error: Any, sources: Sequence[str], edited: Container[int], *, is_explained: bool) -> int:
+    """Display an error unless an answer has, and return the number of the reader's cell that led to it.
+
+    If the error has passed through no `edited` cell, that is the cell that was running.
+    """
     numbers = {_file_of(source): number for number, source in enumerate(sources)}
     visited = [numbers[frame.filename] for frame in extract_tb(error.__traceback__) if frame.filename in numbers]
-    number = visited[-1] if visited else len(sources) - 1
+    number = next((each for each in reversed(visited) if each in edited), len(sources) - 1)
     if isinstance(error, AssertionError) and not error.args:
         error.args = (HELD_IN_PRINT,)
     if not is_explained:

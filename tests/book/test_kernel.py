@@ -271,6 +271,15 @@ def test_errors_name_their_line_and_their_cell_and_a_failed_claim_prints(server,
     assert re.search("(?s)✗.*goes on", tab.run(1))
 
 
+def test_an_error_inside_the_books_code_points_to_the_readers_own_line(server, tab):
+    tab.open(server)
+    tab.change(EXPERIMENT, "read_quorum = 1", "read_quorum = 6")
+    assert re.match(r"Line \d+: stale \+= reloads", tab.run(EXPERIMENT))
+    assert "cell above" not in tab.status(EXPERIMENT)
+    tab.change("class Replica", "if version", "if verison")
+    assert re.findall(r"Line \d+: .*", tab.run("class Replica")) == ["Line 11: if verison <= self.newest:"]
+
+
 def test_a_cell_of_the_book_that_an_edit_breaks_is_named_but_blocks_nothing(server, tab):
     tab.open(server)
     tab.change(0, "$", "\nprint = None")
