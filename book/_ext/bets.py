@@ -83,8 +83,11 @@ def largest_bet(unit: str, asked: str) -> float | None:
 
     >>> largest_bet("of 1,000 days", "On how many?"), largest_bet("%", "What share?"), largest_bet("%", "By how much?")
     (1000.0, 100.0, None)
+    >>> largest_bet("machines", "How many of the 1,000 machines miss it?")
+    1000.0
     """
-    if total := re.match(r"of (\d[\d,]*)", unit):
+    among = rf"[Hh]ow many of (?:the )?(\d[\d,]*) {re.escape(unit)}"
+    if total := re.match(r"of (\d[\d,]*)", unit) or re.search(among, asked):
         return float(total[1].replace(",", ""))
     is_share = unit == "%" and not re.search(r"\bby (how|what)\b", asked, re.IGNORECASE)
     return 100.0 if is_share else None

@@ -3,7 +3,7 @@
 book.bets = (() => {
   const KEPT = "bet "; // storage key prefix, followed by the page and the bet's index
   const SKIPPED = "skipped "; // the same, for a bet that the reader has skipped
-  const IS_RIGHT = 0.1; // the largest relative error that counts as correct
+  const IS_RIGHT = 0.1; // the largest error that counts as correct, as a share of the result
   const MOST_DOTS = 1000; // a larger total is drawn as a bar
 
   const round = (number) =>
@@ -31,7 +31,8 @@ book.bets = (() => {
     return known || (/^[x×]$/.test(suffix) && /^(times|倍)/.test(unit)) ? number : words;
   };
 
-  /* Return `{ bet }` in the unit of the question, or `{ problem }` if the input is impossible or could be misread. */
+  /* Return `{ bet }` in the unit of the question, or `{ problem }` if the input is impossible or could be misread. In
+   * that case, `readings` has what it may mean. */
   const read = (input, about) => {
     const { unit, most } = about;
     const isCount = Boolean(most) && unit !== "%";
@@ -55,7 +56,7 @@ book.bets = (() => {
       return { problem: "Please enter a whole number, or a share such as 25% or 1/4." };
     }
     if (unit === "%" && !isShare && bet > 0 && bet < 1) {
-      return { problem: `Do you mean ${round(100 * bet)}% or ${round(bet)}%? Please add the percent sign.` };
+      return { problem: `Do you mean ${round(100 * bet)}% or ${round(bet)}%?`, readings: [100 * bet, bet].map((one) => `${Number(one.toPrecision(12))}%`) };
     }
     return { bet: isCount ? Math.round(bet) : bet };
   };
@@ -64,13 +65,14 @@ book.bets = (() => {
 
   /* Return the relative error of a bet. */
   const distance = ({ bet, result }) => (bet === result ? 0 : Math.abs(bet - result) / Math.max(Math.abs(bet), Math.abs(result)));
+  const isClose = ({ bet, result }) => Math.abs(bet - result) <= IS_RIGHT * result * (1 + 1e-9); // despite rounding
   /* Describe the error in the unit of the question. */
   const verdict = ({ bet, result, unit }) => {
     if (distance({ bet, result }) === 0) return "Exactly right!";
     const plural = unit === "%" ? "points" : unit.replace(/^of [\d,]+ ?|^times .*/, "");
     const error = Math.abs(bet - result);
     const off = counted(error, error === 1 ? "" : plural);
-    return `${distance({ bet, result }) <= IS_RIGHT ? "Close: you" : "You"} were ${off} too ${bet < result ? "low" : "high"}.`;
+    return `${isClose({ bet, result }) ? "Close: you" : "You"} were ${off} too ${bet < result ? "low" : "high"}.`;
   };
 
   /* Draw a count as filled dots among all the possible ones. */
@@ -141,6 +143,8 @@ book.bets = (() => {
     const name = `${book.page} ${about.number}`;
     const field = form.elements.bet;
     const note = form.querySelector("output");
+    let revealed = book.visit.get(`bet ${about.number}`); // the position of a part that a link or a search has opened
+    book.visit.keep(`bet ${about.number}`, () => revealed);
     const told = element("div", "bet-told");
     told.tabIndex = -1;
     form.after(told);
@@ -159,6 +163,7 @@ book.bets = (() => {
     const stored = () => [book.store.get(KEPT + name)?.bet].find(Number.isFinite);
     /* The stored bet stands until there is a new one. */
     const again = () => {
+      revealed = undefined;
       book.store.set(SKIPPED + name);
       told.replaceChildren();
       form.hidden = false;
@@ -179,11 +184,20 @@ book.bets = (() => {
       told.replaceChildren(picture(about, bet), element("p", "bet-verdict", element("span", "", words), " ", button));
     };
 
+    const choice = (words) => {
+      const onclick = () => {
+        field.value = words;
+        field.oninput();
+        form.requestSubmit();
+      };
+      return Object.assign(element("button", "", words), { type: "button", onclick });
+    };
     form.onsubmit = (event) => {
       event.preventDefault();
-      const { bet, problem } = read(field.value, about);
+      const { bet, problem, readings = [] } = read(field.value, about);
       if (problem) {
         say(problem, true);
+        note.append(...readings.flatMap((words) => [" ", choice(words)])); // A phone's keypad has no percent sign.
         field.focus();
         return;
       }
@@ -202,7 +216,11 @@ book.bets = (() => {
     };
 
     /* A link or a search hit in a later section opens only those sections, so the reader can still come back and bet. */
-    const openAt = (target) => (result.contains(target) ? form.hidden || show() : open(parts.slice(1)));
+    const openAt = (target) => {
+      revealed = revealed === 0 || result.contains(target) ? 0 : 1;
+      if (revealed) open(parts.slice(1));
+      else if (!form.hidden) show();
+    };
     for (const part of parts) part.addEventListener("beforematch", ({ target }) => openAt(target));
     const reveal = () => {
       const places = [document.querySelector(":target"), document.getElementById(location.hash.slice(1))];
@@ -215,12 +233,13 @@ book.bets = (() => {
     addEventListener("hashchange", reveal);
 
     if (stored() !== undefined || book.store.get(SKIPPED + name)) show();
+    else if (parts[revealed]) openAt(parts[revealed]);
     /* The reader may bet in another tab, or on a later visit before they go back to this one. */
     const catchUp = () => stored() !== undefined && show();
     addEventListener("storage", ({ key }) => key === book.store.fullName(KEPT + name) && catchUp());
     addEventListener("pageshow", ({ persisted }) => persisted && catchUp());
   };
   document.querySelectorAll("form.bet").forEach(place);
-  return { ASSIGNMENT, IS_RIGHT, KEPT, counted, distance, picture, read, writeInto };
+  return { ASSIGNMENT, KEPT, counted, distance, isClose, picture, read, writeInto };
 })();
 book.pressedEarly?.click();

@@ -20,6 +20,23 @@ const book = {
       if (part === element && part.matches("details")) part.open = true;
     }
   },
+  /* Call `scroll` now, and again until the page has loaded or the reader takes over. Formulas and editors move the text in the
+   * meantime, and the browser may return to the address's anchor. */
+  holdInView: (scroll) => {
+    scroll();
+    let isReading = false;
+    for (const kind of ["wheel", "pointerdown", "keydown", "hashchange"]) addEventListener(kind, () => (isReading = true));
+    const follow = () => isReading || scroll();
+    const layout = new ResizeObserver(follow);
+    layout.observe(document.body);
+    const settle = async () => {
+      await window.MathJax?.startup?.promise;
+      requestAnimationFrame(follow);
+      layout.disconnect();
+    };
+    if (document.readyState === "complete") settle();
+    else addEventListener("load", settle);
+  },
   /* Return the page's title, without the chapter's number. */
   title: () => {
     const parts = [...document.querySelector("article h1").childNodes].filter((node) => !node.matches?.(".section-number, .headerlink"));
@@ -76,9 +93,9 @@ document.addEventListener("click", ({ target }) => {
   if (location.hash && target.closest("a")?.href === location.href) dispatchEvent(new Event("hashchange"));
 });
 
-/* Sphinx highlights a search's words on the page that it opens, but fails on a drawing's invisible text, and would corrupt TeX. */
+/* Sphinx highlights a search's words on the page that it opens, but would paint over a drawing, and corrupt TeX. */
 document.addEventListener("DOMContentLoaded", () => {
-  for (const part of document.querySelectorAll("svg :is(title, desc), style, script, .math")) part.classList.add("nohighlight");
+  for (const part of document.querySelectorAll("svg :is(title, desc, text, text *), style, script, .math")) part.classList.add("nohighlight");
 });
 
 /* Editing the code below a figure hides the figure, which would pull the editor away from the reader's eyes. */
@@ -189,6 +206,11 @@ window.addEventListener("DOMContentLoaded", () => {
 
 /* On a phone, the table of contents is a drawer, which would stay open over the section that the reader has chosen. */
 document.addEventListener("click", ({ target }) => target.closest("dialog a[href^='#']")?.closest("dialog").close());
+
+/* The other drawer would still cover the text when the reader comes back. */
+for (const type of ["pagehide", "popstate"]) {
+  addEventListener(type, () => document.querySelectorAll("dialog[id$=sidebar-modal][open]").forEach((drawer) => drawer.close()));
+}
 
 /* The theme restores the sidebar's position from the previous page, which may leave this chapter out of view. */
 const showCurrentChapter = () => {

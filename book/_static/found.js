@@ -26,25 +26,11 @@
     if (!passage) return;
     book.reveal(passage);
     /* Start from the section's heading, and leave it behind only if the match would be off the screen. */
-    const scroll = () => {
+    book.holdInView(() => {
       const hit = hitsIn(passage).find((each) => each.getClientRects().length) ?? passage;
       section?.scrollIntoView({ behavior: "instant" });
       if (hit.getBoundingClientRect().bottom > 0.8 * innerHeight) hit.scrollIntoView({ behavior: "instant", block: "center" });
-    };
-    scroll();
-    /* Formulas and editors move the text while the page loads, and the browser may then return to the heading. */
-    let isReading = false;
-    for (const kind of ["wheel", "pointerdown", "keydown", "hashchange"]) addEventListener(kind, () => (isReading = true));
-    const follow = () => isReading || scroll();
-    const layout = new ResizeObserver(follow);
-    layout.observe(document.body);
-    const settle = async () => {
-      await window.MathJax?.startup?.promise;
-      requestAnimationFrame(follow);
-      layout.disconnect();
-    };
-    if (document.readyState === "complete") settle();
-    else addEventListener("load", settle);
+    });
   };
 
   if (address.searchParams.has("highlight")) {

@@ -1,4 +1,4 @@
-/* Link each page to the same section in the other language, and remember the reader's choice. */
+/* Link each page to the same place in the other language, and remember the reader's choice. */
 "use strict";
 {
   const CHINESE = []; // the translated pages, filled in by tools/translation/build.py
@@ -12,18 +12,24 @@
   const place = () => {
     const shown = [...document.querySelectorAll("article section[id]")].filter((part) => !part.closest("[hidden]"));
     const passed = shown.filter((part) => part.getBoundingClientRect().top < 160);
-    return passed.length > 1 ? `#${passed.at(-1).id}` : location.hash;
+    return passed.length > 1 ? `#${passed.at(-1).id}` : "";
   };
 
   if (isChinese || CHINESE.includes(page)) {
-    if (book.store.get(KEPT) === other) location.replace(address + location.search + location.hash);
+    if (book.store.get(KEPT) === other) {
+      book.visit.handOver();
+      location.replace(address + location.search + location.hash);
+    }
     const link = document.createElement("a");
     Object.assign(link, { className: "btn btn-sm language", lang: other, hreflang: other, href: address, textContent: name });
     link.style.cssText = "align-self: center; font-size: 1rem";
-    link.addEventListener("click", () => {
+    link.addEventListener("click", ({ ctrlKey, metaKey, shiftKey }) => {
       book.store.set(KEPT, other);
       link.search = location.search; // the calculator's inputs, or a search's words
-      link.hash = place();
+      link.hash = location.hash.startsWith("#sent=") ? location.hash : place(); // A shared link's contents stay on the page.
+      if (ctrlKey || metaKey || shiftKey) return; // Another tab has a visit of its own.
+      book.bookmark.carry();
+      book.visit.handOver();
     });
     document.querySelector(".article-header-buttons")?.prepend(link);
   }

@@ -23,8 +23,8 @@
     return copy;
   };
 
-  /* A tab remembers what is open, so that reloading or going back returns to the same paragraph. */
-  const nameOf = (section) => `optional ${location.pathname}#${section.id}`;
+  /* A tab remembers what is open, so that reloading, going back or changing language returns to the same paragraph. */
+  const nameOf = (section) => `optional ${book.page}#${section.id}`;
   const wasOpen = (section) => {
     try {
       return sessionStorage.getItem(nameOf(section)) === "true";

@@ -78,6 +78,13 @@ document.addEventListener("DOMContentLoaded", () => {
     return firsts.map((result) => term(result[0]) ?? result);
   };
 
+  /* Take the focus to the line that will announce the results, since the theme hides their heading. */
+  const performSearch = Search.performSearch;
+  Search.performSearch = (query) => {
+    performSearch(query);
+    Object.assign(Search.status, { tabIndex: -1 }).focus({ preventScroll: true });
+  };
+
   /* Sphinx would list every name that contains a word, often above the chapters. Its results come worst first. */
   const CHAPTERS_FIRST = 3;
   const search = Search._performSearch;

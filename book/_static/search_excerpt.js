@@ -8,6 +8,9 @@ if (location.protocol === "file:") DOCUMENTATION_OPTIONS.SHOW_SEARCH_SUMMARY = f
 document.addEventListener("DOMContentLoaded", () => {
   const LONGEST_TERM = 30; // a longer emphasized phrase isn't the definition of a term
 
+  /* Sphinx highlights inside words too, so a single letter would be marked all over the page. */
+  const isWorthMarking = (word) => !/^\w$/.test(word);
+
   /* Return a simple formula as plain text, and an ellipsis for one that needs typesetting. */
   const SYMBOLS = { varepsilon: "ε", epsilon: "ε", lambda: "λ", mu: "μ", rho: "ρ", tau: "τ", le: "≤", ge: "≥", times: "×" };
   const plainFormula = (tex) => {
@@ -129,7 +132,7 @@ document.addEventListener("DOMContentLoaded", () => {
       summary.textContent = shortened(text(passage), position);
     }
     const written = words.flatMap((word) => text(article).toLowerCase().match(word) ?? []);
-    const marked = [...new Set(written)].sort((one, other) => other.length - one.length);
+    const marked = [...new Set(written)].filter(isWorthMarking).sort((one, other) => other.length - one.length);
     // Sphinx inserts the summary below its link only after this function returns.
     queueMicrotask(() => {
       const link = summary.closest("li")?.querySelector("a");
@@ -147,6 +150,6 @@ document.addEventListener("DOMContentLoaded", () => {
     const link = target.closest("li > a");
     const { typed, stems, phrases } = book.search;
     const words = new Set([...phrases, ...typed, ...stems.filter((stem) => /^\w+$/.test(stem))]);
-    if (link) link.search ||= new URLSearchParams({ highlight: [...words].join(" ") });
+    if (link) link.search ||= new URLSearchParams({ highlight: [...words].filter(isWorthMarking).join(" ") });
   });
 });

@@ -34,7 +34,7 @@ document.addEventListener("DOMContentLoaded", () => {
     const near = known
       .filter((term) => Math.abs(term.length - word.length) <= 2)
       .map((term) => ({ term, off: distance(word, term) }))
-      .filter(({ off }) => off <= (word.length < 7 ? 1 : 2));
+      .filter(({ off }) => off <= (word.length < 9 ? 1 : 2));
     near.sort((one, other) => one.off - other.off || pages(other.term) - pages(one.term));
     // A typo in a word's ending keeps the stemmer from removing that ending.
     const stems = known.filter((term) => term.length >= Math.max(5, word.length / 2) && word.startsWith(term));
@@ -46,7 +46,9 @@ document.addEventListener("DOMContentLoaded", () => {
   const ENGLISH_QUESTION = /(?<!\S)(?:how|what(?:\Ss)?|why|when|which|do|does|can|should|i|we|you|my|need|vs\.?|versus|differences? between)(?![^\s?])|\?/gi;
   /* So would a generic ending such as "algorithm", which Chinese adds to the name of almost any technique. */
   const GENERIC_ENDING = /(?<=\S ?)的?(?:算法|协议|机制|策略|技术|方案|方法|原理)+(?=\s|$)/g;
-  const withoutQuestion = (text) => text.replace(QUESTION, " ").replace(ENGLISH_QUESTION, " ").replace(GENERIC_ENDING, "").trim() || text;
+  const POSSESSIVE = /(?<=\w)['’]s\b/gi;
+  const withoutQuestion = (text) =>
+    text.replace(QUESTION, " ").replace(ENGLISH_QUESTION, " ").replace(GENERIC_ENDING, "").replace(POSSESSIVE, "").trim() || text;
 
   /* Return the stems of a phrase, which match it in another order or form too. */
   const stemsOf = (phrase) => {
@@ -104,7 +106,10 @@ document.addEventListener("DOMContentLoaded", () => {
   };
 
   const parse = Search._parseQuery;
+  /* Sphinx looks words up in plain objects, where it would find "constructor". It needs only one inherited method. */
+  const BARE = Object.assign(Object.create(null), { hasOwnProperty: Object.prototype.hasOwnProperty });
   Search._parseQuery = (query) => {
+    for (const table of [Search._index.terms, Search._index.titleterms]) Object.setPrototypeOf(table, BARE);
     const [words, stems, excluded, typed, objects] = parse(withoutQuestion(query));
     localStorage.removeItem("sphinx_highlight_terms"); // It would serve only the next page. Each link names its own words.
     book.search.stems = [...stems].map((stem) => (isChinese(stem) ? stem : meant(stem)));

@@ -41,3 +41,33 @@ book.store = {
     }
   },
 };
+
+/* What a tab remembers of its visit to a page, in either language. A reload, a return through the history and a change of
+ * language all continue the visit, whereas any other way of opening the page starts a new one. */
+book.visit = (() => {
+  const name = `visit ${book.page}`;
+  const sources = new Map();
+  let kept = {};
+  let isHandedOver = false;
+  try {
+    const stored = JSON.parse(sessionStorage[name]);
+    if (stored.isHandedOver || performance.getEntriesByType("navigation")[0].type !== "navigate") ({ kept } = stored);
+  } catch {} // There is no earlier visit, or the storage is blocked.
+  const save = () => {
+    for (const [key, valueOf] of sources) kept[key] = valueOf();
+    try {
+      sessionStorage[name] = JSON.stringify({ kept, isHandedOver });
+    } catch {} // The storage is blocked or full.
+  };
+  addEventListener("pagehide", save);
+  addEventListener("pageshow", ({ persisted }) => persisted && (isHandedOver = false));
+  document.addEventListener("visibilitychange", save); // A phone may discard a hidden tab without any other event.
+  return {
+    /* Return the value that was kept under a key, or undefined. */
+    get: (key) => kept[key],
+    /* Keep under a key whatever `valueOf` returns when the reader leaves the page. */
+    keep: (key, valueOf) => sources.set(key, valueOf),
+    /* Let the page that the tab opens next, which is this one's translation, continue the visit. */
+    handOver: () => (isHandedOver = true),
+  };
+})();

@@ -1,7 +1,7 @@
 /* List all the bets stored in this browser on the summary page. */
 "use strict";
 {
-  const { IS_RIGHT, KEPT, counted, distance } = book.bets;
+  const { KEPT, counted, distance, isClose } = book.bets;
 
   /* No number matches a result of "forever", so such a bet is the biggest miss. */
   const miss = (kept) => (kept.isEndless ? Number.MAX_VALUE : distance(kept));
@@ -23,7 +23,7 @@
     const bets = kept.filter(({ bet, result, isEndless }) => Number.isFinite(bet) && (isEndless || Number.isFinite(result)));
     if (!bets.length) return;
     bets.sort((one, other) => miss(other) - miss(one));
-    const right = bets.filter((one) => miss(one) <= IS_RIGHT).length;
+    const right = bets.filter((one) => !one.isEndless && isClose(one)).length;
     const count = document.createElement("p");
     count.textContent = `You placed ${bets.length === 1 ? "one bet" : `${bets.length} bets`}, and ${right || "none"} ${right > 1 ? "were" : "was"} within 10% of the result. The biggest misses are listed first:`;
     const list = document.createElement("ul");

@@ -2,6 +2,7 @@
 
 import json
 import time
+from urllib.parse import parse_qs, urlsplit
 
 import pytest
 
@@ -76,6 +77,28 @@ def test_a_search_says_which_words_it_replaces_or_leaves_out(window):
     assert window.value("""all(".search-notice").find(isOnScreen)?.textContent""") == (
         "No page mentions “Deadlick”. These results are for “deadlock”. No page mentions “zzyzx”."
     )
+
+
+@pytest.mark.parametrize("word", ["constructor", "accrual"])
+def test_a_search_for_an_unusual_word_finishes_without_a_far_fetched_correction(window, word):
+    window.open(f"search.html?q={word}")
+    assert window.value("""all(".search-summary")[0]?.textContent""")
+    assert window.value("""[all(".search-notice").some((notice) => /These results/.test(notice.textContent))]""") == [
+        False
+    ]
+
+
+def test_a_search_takes_the_focus_to_its_results_and_marks_no_single_letter(window):
+    address, _, marked = first_result(window, "Little's law")
+    assert {word.lower() for word in marked} == {"little", "law"}
+    assert "s" not in parse_qs(urlsplit(address).query)["highlight"][0].split()
+    assert window.value("""[document.activeElement.matches(".search-summary")]""") == [True]
+
+
+def test_a_search_paints_nothing_over_a_figure(window):
+    window.open("chapters/fault_tolerance/failover.html?highlight=primary+standby")
+    assert window.value("""all("article span.highlighted").length""")
+    assert window.value("""[all("svg .highlighted").length]""") == [0]
 
 
 @pytest.mark.parametrize("phrase", ["检查点", "三阶段提交"])

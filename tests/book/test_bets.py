@@ -132,8 +132,25 @@ def test_a_stored_bet_opens_and_appears_in_the_code_as_well_as_in_its_output(rea
     assert "your bet: 30%" in page.locator(".bet-result").first.inner_text()
     page.get_by_role("button", name="Bet again").click()
     page.get_by_role("button", name="Just tell me").click()
-    assert bet_in_code(page) == "my_bet = 0.99"
-    assert "a sample bet of 99" in page.locator(".bet-told").inner_text()
+    assert bet_in_code(page) == "my_bet = 0.3"  # It stands until there is a new one.
+
+
+@pytest.mark.browser
+def test_a_percentage_below_one_can_be_settled_without_typing_a_percent_sign(reader):
+    page = reader.open("chapters/computing/task_recovery.html", whole=False)
+    page.get_by_label("Your bet").fill("0.5")
+    page.keyboard.press("Enter")
+    expect(page.locator(".bet output button")).to_have_text(["50%", "0.5%"])
+    page.get_by_role("button", name="0.5%").click()
+    assert bet_in_code(page) == "my_bet = 0.005"
+
+
+@pytest.mark.browser
+def test_a_bet_is_close_within_a_tenth_of_the_result(reader):
+    page = reader.open("book/index.html")
+    expected = {(10, 9): False, (9, 10): True, (1.1, 1): True, (0, 0): True, (1, 0): False}
+    is_close = "([bet, result]) => book.bets.isClose({ bet, result })"
+    assert {pair: page.evaluate(is_close, [*pair]) for pair in expected} == expected
 
 
 @pytest.mark.browser

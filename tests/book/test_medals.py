@@ -49,7 +49,6 @@ def test_a_medal_is_awarded_with_its_finding_and_kept_after_a_reload(board):
     expect(board.locator(".db-result")).to_have_count(0)
     board.page.reload()
     board_of(board.page, "a shop and its warehouse")
-    press(board, "hunt")
     expect(board.get_by_role("button", name="Medal earned")).to_contain_text(experiment.finding)
 
 

@@ -43,7 +43,7 @@ def test_a_reader_can_break_a_protocol_by_keyboard_and_share_the_run(page: Page)
     cell = page.locator(".tag_live", has_text="class SendsFirst")
     cell.get_by_role("button", name="Play the network").press("Enter")
     assert win_by_keyboard(cell) == WON
-    expect(cell.get_by_role("group", name="Alice’s bank", exact=True)).to_be_visible()  # the protocol's own display
+    expect(cell.get_by_role("group", name="Ann’s bank", exact=True)).to_be_visible()  # the protocol's own display
 
     link = copied_link(cell)
     page.goto("about:blank")

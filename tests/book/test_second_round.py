@@ -63,7 +63,7 @@ def test_a_win_in_a_later_round_neither_solves_the_first_nor_disturbs_it(page):
     expect(board.locator(".db-facts")).to_contain_text(verdict)
 
 
-def test_a_hotfix_earns_a_star_only_if_it_is_broken_unaided_and_that_star_survives_a_reload(page):
+def test_a_hotfix_earns_a_star_only_if_it_is_broken_unaided_and_that_star_is_kept_for_a_later_visit(page):
     open_solved_puzzles(page)
     board = board_of(page, LIAR)
     press(board, "round 2")
@@ -73,7 +73,8 @@ def test_a_hotfix_earns_a_star_only_if_it_is_broken_unaided_and_that_star_surviv
     press(board, "onward")
     replay_two_votes(board)
     expect(board.locator(".db-stars")).to_have_accessible_name("Stars: 2 of 3")
-    page.reload()
+    page.goto("about:blank")
+    page.goto("/book/puzzles.html")
     expect(page.locator("#a-majority-with-a-liar > h2")).to_have_attribute("data-stars", "★★☆")
     press(board_of(page, LIAR), "round 2")
     board.get_by_role("button", name="Skip round").click()  # the next round is left out too, as it has its star

@@ -217,6 +217,10 @@ def test_a_link_says_so_if_it_cannot_be_played_whole(visitor, sent, words):
     visitor().open(link_to(PUZZLES, "d", board="vote-then-save", **sent)).part(HORSE).shows(words)
 
 
+def test_a_link_opens_with_the_punctuation_of_its_sentence(visitor):
+    visitor().open(f"{OLD_LINK}).").part(HORSE).shows("Take over from here")
+
+
 def test_a_link_that_is_cut_off_or_has_lost_its_board_says_so(visitor):
     tab = visitor().open(PUZZLES)
     for link in (OLD_LINK[:-10], f"{COVER}#sent=", f"{CHAPTER}#sent=aAAAA"):

@@ -9,6 +9,8 @@ from tests.repository import ROOT
 
 STORAGE = """
 const book = { server: { path: "/user/a/proxy/8642/", isHosted: false } };
+const addEventListener = () => {};
+const document = { addEventListener };
 const localStorage = Object.create({
   getItem(key) { return this[key] ?? null; },
   setItem(key, text) { this[key] = text; },

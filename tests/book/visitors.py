@@ -1,9 +1,12 @@
 """A visitor with several tabs, in either browser, who presses and reads only what is visible."""
 
 import json
-from contextlib import contextmanager
+import time
+from contextlib import contextmanager, suppress
 from functools import partial
 from urllib.parse import urljoin
+
+from playwright.sync_api import Error
 
 HELPERS = """
 const until = async (look) => {
@@ -87,6 +90,23 @@ class Tab:
         self.go(urljoin(self.origin, address))
         self.evaluate(RECORDERS)
         return self
+
+    def leave_by(self, script):
+        """Run a script that makes the tab load a page, and wait for that page."""
+        self.evaluate(f"() => {{ window.isLeft = true; setTimeout(() => {{ {script} }}); }}")
+        deadline = time.monotonic() + 100
+        while time.monotonic() < deadline:
+            with suppress(Error, AssertionError):  # Either browser fails while the page is being replaced.
+                if self.evaluate("() => Number(!window.isLeft && document.readyState === 'complete')"):
+                    return self.evaluate(RECORDERS)
+            time.sleep(0.05)
+        raise TimeoutError(script)
+
+    def reload(self):
+        self.leave_by("location.reload()")
+
+    def switch_language(self):
+        self.leave_by("HTMLElement.prototype.click.call(document.querySelector('a.language'))")  # See RECORDERS.
 
     def part(self, selector, text=""):
         return Part(self.evaluate, selector, text)

@@ -24,15 +24,31 @@ book.game = (() => {
     },
 
     /* Return the game of a cell, to be shown in `place`. `run` is the position or the steps that it starts
-     * with. It keeps its moves when the code is edited and it is reopened. */
-    in(place, { run = "", link }) {
+     * with. It keeps its moves when the code is edited and it is reopened. The visit keeps an open game under a `key`, as a
+     * link would hold it: with its `position`, and its `code` unless that is the book's. */
+    in(place, { run = "", link, key }) {
       let game;
+      let kept = book.visit.get(key);
+      let played; // the code on the board, unless it is the book's
+      run = kept?.position ?? run;
+      book.visit.keep(key, () => (game ? { code: played, position: dsBoard.ownPositionOf(game) } : kept));
       return {
+        /* Call `reopen` with the code of the game that the visit has kept, if any, once `cell` is near and Python is free. */
+        resume(cell, reopen) {
+          const watcher = new IntersectionObserver(async (entries) => {
+            if (!entries.some(({ isIntersecting }) => isIntersecting)) return;
+            watcher.disconnect();
+            while (book.cells.isBusy()) await idle();
+            if (kept) reopen(kept.code);
+          }, { rootMargin: "600px" });
+          if (kept) watcher.observe(cell);
+        },
         /* Return a promise that is fulfilled once the board is ready. */
-        open(level, source) {
+        open(level, source, code) {
+          [kept, played] = [undefined, code];
           /* A dot marks the steps that are still to come, so a figure's run opens as a replay from its start. */
           game = dsBoard.play(place, level, { source, link, run: run || (level.drawn && `.${level.drawn}`) });
-          return game.queue.then(() => place.querySelector(".db-toggle, button.db-letter, button")?.focus({ preventScroll: true }));
+          return game.queue;
         },
         close() {
           /* A proof is only for the code that it checked. */

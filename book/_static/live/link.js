@@ -25,7 +25,8 @@ book.link = (() => {
     async read() {
       if (!location.hash.startsWith(SENT)) return undefined;
       const format = location.hash[SENT.length];
-      const letters = location.hash.slice(SENT.length + 1).replaceAll("-", "+").replaceAll("_", "/");
+      /* A link that was copied from a sentence may end with its punctuation. */
+      const letters = location.hash.slice(SENT.length + 1).match(/^[\w-]*/)[0].replaceAll("-", "+").replaceAll("_", "/");
       const packed = Uint8Array.from(atob(letters), (each) => each.charCodeAt(0));
       const reader = through(packed, new DecompressionStream("deflate-raw")).body.pipeThrough(new TextDecoderStream()).getReader();
       let text = "";

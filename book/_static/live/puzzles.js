@@ -14,41 +14,22 @@ book.levels = {};
 
   const starredIn = (place) => [book.store.get(STARRED + namesOf(place)[0]) ?? []].flat();
 
-  /* A tab keeps its unfinished games, by the first board of each place, for a reload or a return through its history. */
-  const UNFINISHED = book.store.fullName(`unfinished ${location.pathname}`);
-  const games = [];
-  const unfinished = {};
-  try {
-    if (performance.getEntriesByType("navigation")[0].type !== "navigate") Object.assign(unfinished, JSON.parse(sessionStorage[UNFINISHED]));
-  } catch {}
-
-  /* A position counts as somebody else's, so `help` records what the player really owes to hints and links. */
-  document.addEventListener("boardstarted", ({ target, detail: game }) => {
-    const place = target.closest(".board-place");
-    if (!place) return;
-    games.push(game);
-    delete unfinished[namesOf(place)[0]];
-    const { help, change } = game.options.run ?? {};
-    if (!help || change !== undefined) return;
-    game.act(() => {
-      Object.assign(game, { wasGuided: help.wasGuided, isBorrowed: help.isBorrowed });
-      game.run.frames.forEach((frame, index) => (frame.isShared = help.shared[index]));
+  /* The visit keeps the game of each place that the reader has used, as a link would hold it: a `board` and a `position`. */
+  const games = new Map(); // each place's latest game, and the name of its board
+  const keyOf = (place) => `game ${namesOf(place)[0]}`;
+  const keptIn = (place) => book.visit.get(keyOf(place));
+  const keep = (place) =>
+    book.visit.keep(keyOf(place), () => {
+      const { board, game } = games.get(place) ?? {};
+      return game ? { board, position: dsBoard.ownPositionOf(game) } : keptIn(place);
     });
-  });
-  addEventListener("pagehide", () => {
-    for (const game of games) {
-      const place = game.view.root.closest(".board-place");
-      if (!place || game.run.isAtStart || game.hasEnded) continue;
-      const { wasGuided, isBorrowed, run, level, options } = game;
-      const board = place.dataset.shown;
-      const change = options.rounds?.changes.find((_, index) => book.levels[`${board}-${index + 1}`]?.scenes === level.scenes).star;
-      const help = { wasGuided, isBorrowed, shared: run.frames.map(({ isShared }) => isShared) };
-      unfinished[namesOf(place)[0]] = { board, position: { ...dsBoard.positionOf(game), change, help } };
-    }
-    try {
-      sessionStorage[UNFINISHED] = JSON.stringify(unfinished);
-    } catch {}
-  });
+  for (const place of places) for (const type of ["click", "pointerdown", "input"]) place.addEventListener(type, () => keep(place), true);
+
+  const play = (place, host, level, options) => {
+    const game = dsBoard.play(host, level, options);
+    games.set(place, { board: place.dataset.shown, game });
+    return game;
+  };
 
   const download = (name) =>
     new Promise((resolve, reject) => {
@@ -122,14 +103,14 @@ book.levels = {};
     return list;
   };
 
-  const showPuzzle = (place, level, options) => {
-    const start = (host, title) => dsBoard.play(host, { ...level, title }, { ...options, ...afterPuzzle(place), isPuzzle: true });
+  const showPuzzle = (place, level, { isKept, ...options }) => {
+    const start = (host, title) => play(place, host, { ...level, title }, { ...options, ...afterPuzzle(place), isPuzzle: true });
     /* The heading has the title. */
     if (!book.Screen.isWanted) return start(place, "");
     const screen = new book.Screen(place);
     screens.set(place, screen);
-    const play = screen.advertise(level, () => start(screen.host, level.title));
-    return options.run && !options.run.help && play();
+    const enter = screen.advertise(level, () => start(screen.host, level.title), { isKept });
+    return options.run && !isKept && enter();
   };
 
   /* On a phone, the cover's normal run plays in the page, and the game takes over the screen at the player's first move. */
@@ -141,7 +122,7 @@ book.levels = {};
       screen.host.addEventListener("click", ({ target }) => isMove(target) && screen.open(), true);
     }
     const host = screens.get(place)?.host ?? place;
-    const game = dsBoard.play(host, level, { ...options, ...onTheCover(place, name) });
+    const game = play(place, host, level, { ...options, ...onTheCover(place, name) });
     const [first] = namesOf(place);
     if (name === first) firstGame = game;
     /* A first visit has one path. */
@@ -149,25 +130,24 @@ book.levels = {};
     return game;
   };
 
-  const show = async (place, name, run) => {
+  const show = async (place, name, run, isKept = false) => {
     watcher.unobserve(place);
     place.dataset.shown = name;
     const level = await load(name).catch(() => {});
     if (place.dataset.shown !== name) return undefined;
     if (!level) {
-      const failure = dsBoard.drawFailure(() => show(place, name, run));
+      const failure = dsBoard.drawFailure(() => show(place, name, run, isKept));
       (screens.get(place)?.host ?? place).replaceChildren(dsBoard.el(".board", {}, failure));
       return undefined;
     }
-    const options = { run, ticks: [book.store.get(TRIED + name) ?? []].flat(), link: (position) => book.link.write("d", { board: name, position }) };
+    const options = { run, isKept, ticks: [book.store.get(TRIED + name) ?? []].flat(), link: (position) => book.link.write("d", { board: name, position }) };
     options.load = (change) => load(`${name}-${change}`);
     return (place.closest(".puzzle") ? showPuzzle : showCover)(place, level, options, name);
   };
 
   const resume = (place) => {
-    const [first] = namesOf(place);
-    const { board = first, position } = unfinished[first] ?? {};
-    return show(place, board, position);
+    const { board = namesOf(place)[0], position } = keptIn(place) ?? {};
+    return show(place, board, position, Boolean(position));
   };
 
   const watcher = new IntersectionObserver(
@@ -187,8 +167,9 @@ book.levels = {};
       book.share.notify("The game that this link shows is no longer on this page.");
       return;
     }
-    const isReloaded = !event && unfinished[namesOf(place)[0]];
-    await (isReloaded ? resume(place) : show(place, sent.board, sent.position ?? `.${sent.run}`));
+    if (!event && keptIn(place)) return; // The reader has played on since they opened the link.
+    keep(place);
+    await show(place, sent.board, sent.position ?? `.${sent.run}`);
     place.scrollIntoView({ block: "center" });
   };
   /* A shared run goes first, so that the board's usual opening doesn't appear and then get replaced. */

@@ -38,8 +38,9 @@
       this.place.style.minHeight = "";
     }
 
-    /* Show a level's opening scene, story and goal in the page, instead of the game. `start` runs when it is first opened. */
-    advertise(level, start) {
+    /* Show a level's opening scene, story and goal in the page, instead of the game. `start` runs when it is first opened.
+     * If the game `isKept`, it will go on where the reader left it. */
+    advertise(level, start, { isKept }) {
       let game;
       const play = () => {
         this.open();
@@ -52,7 +53,8 @@
         this.open();
         if (game.view.root.isConnected) game.showNormalRun().play();
       };
-      const actions = [button("enter", play, { look: "primary", symbol: "play" }, text("enter")), level.normalRun.length > 0 && button("preview", watch, {}, text("normalRun"))];
+      const enter = button("enter", play, { look: "primary", symbol: "play" }, isKept ? "Continue your game" : text("enter"));
+      const actions = [enter, !isKept && level.normalRun.length > 0 && button("preview", watch, {}, text("normalRun"))];
       const [opening] = dsBoard.precomputed(level.scenes).scenesAfter(level.prelude);
       const picture = dsBoard.drawStill(level.scenery, opening.tableau);
       const engineer = el(".opponent", {}, dsBoard.drawEngineer({ mood: "smug", words: level.boast }));

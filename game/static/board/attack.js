@@ -25,8 +25,18 @@
       this.view = new View(place, level, level.opening);
       this.view.followClicks();
       this.play();
+      if (options.isQuiet) return;
       this.view.bringIntoView();
       this.view.control("leave").focus({ preventScroll: true });
+    }
+
+    /* Stop at a frame or, without one, go to the verdict. */
+    pauseAt(index) {
+      const { view } = this;
+      if (index !== undefined) return view.player.pause().show(Math.min(index, this.frames.length - 1));
+      view.player.close();
+      view.player = null;
+      return this.showVerdict();
     }
 
     /* Describe a frame. The reader hasn't seen a to-do list that is cut short, so say where it stopped. */
@@ -86,6 +96,6 @@
     }
   }
 
-  /* Play the attack on a design in `place`. `options` has the buttons `revise` and `onward`. */
+  /* Play the attack on a design in `place`. `options` has the buttons `revise` and `onward`. If it `isQuiet`, the page doesn't scroll. */
   dsBoard.attack = (place, level, options) => new Attack(place, level, options);
 })();

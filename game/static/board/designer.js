@@ -15,17 +15,23 @@
   };
 
   dsBoard.Designer = class {
-    constructor(rounds, blueprint) {
+    /* The last argument is the `draft` to go on from, if there is one. */
+    constructor(rounds, blueprint, { keys = [], open = 0, shipped = [] } = {}) {
       Object.assign(this, { rounds, blueprint });
-      this.keys = blueprint.decisions.map(() => undefined); // the chosen options
-      this.open = 0; // the position of the decision whose options are shown
-      this.shipped = []; // the designs that have been attacked, in order
+      this.keys = blueprint.decisions.map(({ options }, place) => options.find(({ key }) => key === keys[place])?.key); // the chosen options
+      this.open = open; // the position of the decision whose options are shown
+      this.shipped = shipped.flatMap((wanted) => this.designWith(wanted) ?? []); // the designs that have been attacked, in order
       this.message = null;
       for (const part of ["brief", "decisions", "note", "opponent", "tools"]) this[part] = el(`.${part}`);
       this.note.role = "status";
       this.footer = el(".title-block");
       const sheet = el(".blueprint", {}, this.decisions, this.footer);
       this.root = el(".designer", {}, this.brief, sheet, this.note, this.opponent, this.tools);
+    }
+
+    /* The player's choices so far, as a position holds them. */
+    get draft() {
+      return { keys: this.keys, open: this.open, shipped: this.shipped.map(({ keys }) => keys) };
     }
 
     /* The design that the player has put together, or undefined while a decision is still open. */
@@ -55,6 +61,7 @@
     show() {
       this.message = null;
       this.draw();
+      this.rounds.describeShown = () => ({ screen: "design" });
       this.rounds.show(this.root, this.rounds.designTitle, "[data-do^=option]");
     }
 
@@ -92,7 +99,9 @@
       const story = this.chosen.map(({ title }) => title).join(" · ");
       const level = { ...design, story, title: text("yourDesign", { version }), scenery: rounds.game.level.scenery, isChange: true };
       const revise = { label: text("revise"), go: () => this.revise() };
-      return dsBoard.attack(rounds.mount(el("")), level, { revise, onward: rounds.sequel });
+      const attack = dsBoard.attack(rounds.mount(el("")), level, { revise, onward: rounds.sequel, isQuiet: rounds.isQuiet });
+      rounds.describeShown = () => ({ screen: "attack", attack: attack.view.player?.index });
+      return attack;
     }
 
     /* Return the comic strip that shows a decision's situation. A design may have nodes that the first round lacks. */

@@ -14,6 +14,14 @@
  * replay          the frame that a replay is showing, of the normal run if `isNormal`
  * change          the `star` of the change that is being played, in a later round
  *
+ * A tab keeps the player's own game in the same form, with these fields too:
+ *
+ * own             what the player has had help with, so that a reload neither costs nor earns a star
+ * screen          "design", "attack" or "closing", if one of those is showing in place of a round
+ * attack          the frame that the attack on a design is showing, unless it has reached the verdict
+ * first           the position of the first round, while something else is showing
+ * design          the options that the player has chosen on the blueprint, and the designs that they have shipped
+ *
  * The links of releases up to 0.15.0 hold only a string of steps, and so does a figure. */
 "use strict";
 (() => {
@@ -41,6 +49,16 @@
       isHuntingMedals,
       replay: player ? { index: player.index, isNormal: player.exit.isInvitation, isDiagramInFront: player.isDiagramInFront } : undefined,
     };
+  };
+
+  /* Return the position of the player's own game, in whichever round it is. */
+  dsBoard.ownPositionOf = (game) => {
+    const { options, run, rounds, isGuided, wasGuided, wasNudged, hasGuessedWrongly, isBorrowed } = game;
+    if (options.run && !game.isRestored && !game.movesMade) return options.run;
+    const own = { isGuided, wasGuided, wasNudged, hasGuessedWrongly, isBorrowed, shared: run.frames.map(({ isShared }) => isShared) };
+    const position = { ...dsBoard.positionOf(game), own };
+    const later = rounds?.describeShown?.();
+    return { ...(later ? { ...later, first: position } : position), design: rounds?.draft };
   };
 
   // The next three functions each repeat a move, and return whether it is possible in today's protocol.
@@ -137,12 +155,12 @@
     return skipped;
   };
 
-  /* Open the later round that a position belongs to. */
-  const restoreRound = async (game, { change, ...position }) => {
-    await game.startOver();
-    const place = game.rounds?.changes.findIndex(({ star }) => star === change);
-    if (place >= 0) await game.rounds.deploy(place, position);
-    else game.message = text("roundIsGone");
+  /* Give a game back to the player who left it. A win is reported again, in case they left while it was playing out. */
+  const restoreOwn = (game, { shared, isGuided, wasGuided, wasNudged, hasGuessedWrongly, isBorrowed }) => {
+    Object.assign(game, { isGuided, wasGuided, wasNudged, hasGuessedWrongly, isBorrowed });
+    for (const [place, frame] of game.run.frames.entries()) frame.isShared = shared[place];
+    if (!isBorrowed && (game.breach || (game.hasEnded && (game.won || !game.showsGuarantees)))) game.report();
+    game.awaitsApplause = false;
   };
 
   const restoreMoves = async (game, saved) => {
@@ -150,16 +168,33 @@
     game.isBorrowed = true;
     const count = await (typeof saved === "string" ? restoreSteps : restorePosition)(game, saved);
     for (const frame of run.frames.slice(run.start + 1)) frame.isShared = true; // These moves earn the player no star.
+    if (saved.own) restoreOwn(game, saved.own);
     if (count) game.message = text(count === 1 ? "stepIsGone" : "stepsAreGone", { count });
     if (count && view.player) view.player.caption = game.message;
     view.player?.draw();
+  };
+
+  /* Open the later round or the screen that a position belongs to. */
+  const restoreLater = async (game, { first, change, screen, attack, ...position }) => {
+    const { rounds } = game;
+    await (first ? restoreMoves(game, first) : game.startOver());
+    const place = rounds?.changes.findIndex(({ star }) => star === change);
+    if (!rounds || (!screen && place < 0)) {
+      game.message = text("roundIsGone");
+      return;
+    }
+    rounds.isQuiet = Boolean(first);
+    await (screen ? rounds.reopen(screen, attack) : rounds.deploy(place, position));
+    rounds.isQuiet = false;
   };
 
   /* Show a position or a string of steps on the board of a new game. */
   dsBoard.restore = async (game, saved) => {
     const { root } = game.view;
     root.ariaBusy = true; // Python or a download may take a while.
-    await (saved.change === undefined ? restoreMoves : restoreRound)(game, saved);
+    if (game.rounds) game.rounds.keptDraft = saved.design;
+    await (saved.change === undefined && !saved.screen ? restoreMoves : restoreLater)(game, saved);
+    game.isRestored = true;
     root.ariaBusy = false;
   };
 })();

@@ -18,6 +18,13 @@
       this.changes = level.changes.map((change) => ({ ...change, hasStar: Boolean(options.starred?.includes(change.star)) }));
       this.invitations = [level.search.distance === null ? "breakShortcut" : "breakHotfix", "breakAgain"];
       this.host = el("");
+      this.describeShown = undefined; // returns the position of whatever has replaced the first round; see position.js
+      this.isQuiet = false; // whether a kept game is being restored, which must neither scroll the page nor take the focus
+    }
+
+    /* The player's work on the blueprint, as a position holds it. */
+    get draft() {
+      return this.designer?.draft ?? this.keptDraft;
     }
 
     get stars() {
@@ -59,12 +66,14 @@
     /* Show a screen that has no stage, and give the focus to the element that a selector matches. */
     show(screen, label, selector) {
       this.mount(el(".board", { role: "group", "aria-label": label }, screen));
+      if (this.isQuiet) return;
       screen.scrollIntoView({ block: "nearest", behavior: isStill() ? "instant" : "smooth" });
       screen.querySelector(selector).focus({ preventScroll: true });
     }
 
     returnToFirstRound() {
       const { view } = this.game;
+      this.describeShown = undefined;
       this.host.replaceWith(view.root.parentNode);
       this.game.draw(); // its stars and its invitation may have changed
       view.bringIntoView();
@@ -85,6 +94,7 @@
     /* Open the change at a position as a round of its own. `run` is what a link holds of that round. */
     async deploy(position, run) {
       const change = this.changes[position];
+      this.describeShown = () => ({ ...run, change: change.star });
       const level = await this.load(position + 1, () => this.deploy(position, run));
       if (!level) return;
       const place = this.mount(el(""));
@@ -97,15 +107,25 @@
       const link = (shown) => this.game.options.link({ ...shown, change: change.star });
       const options = { run, link, onward, skip: onward.go, isPuzzle: true, par: level.search.distance, rounds: this };
       const round = dsBoard.play(place, { ...level, title: text("roundTitle", { number: position + 2, title: level.title }) }, options);
+      this.describeShown = () => ({ ...dsBoard.ownPositionOf(round), change: change.star });
+      if (this.isQuiet) return;
       round.view.bringIntoView();
       place.querySelector("button.db-letter, .db-card button")?.focus({ preventScroll: true });
     }
 
     async design() {
+      this.describeShown = () => ({ screen: "design" });
       const blueprint = await this.load(this.changes.length + 1, () => this.design());
       if (!blueprint) return;
-      this.designer ??= new dsBoard.Designer(this, blueprint);
+      this.designer ??= new dsBoard.Designer(this, blueprint, this.keptDraft);
       this.designer.show();
+    }
+
+    /* Return to the `screen` of a position. Each of them depends on the player's design, if there is one. */
+    async reopen(screen, attack) {
+      if (screen !== "closing" || this.draft) await this.design();
+      if (screen === "closing") this.finish();
+      else if (screen === "attack" && this.designer?.design) this.designer.ship().pauseAt(attack);
     }
 
     /* Show the closing screen, from which every round can be played again. */
@@ -121,8 +141,9 @@
       const happyRun = this.designer?.winner?.attack ?? (prequel?.game ?? game).level.normalRun;
       const happyEnding = (happyRun.at(-1)?.scene ?? level.opening).tableau;
       const screen = dsBoard.drawClosing(game, { rounds, happyEnding, redesign: level.hasBlueprint && (() => this.design()) });
+      this.describeShown = () => ({ screen: "closing" });
       this.show(screen, text("puzzleComplete"), "[data-do=onward]");
-      dsBoard.confetti(screen.firstChild);
+      if (!this.isQuiet) dsBoard.confetti(screen.firstChild);
     }
   };
 })();

@@ -558,9 +558,8 @@
    * par            the length of the shortest win, if the player is to be told that there is one
    * skip           a function that leaves such a game unfinished
    *
-   * A new game dispatches the event "boardstarted", with itself as the detail. Once its consequences have been shown, a win
-   * dispatches "boardwon", whose detail says whether it `isSolved` without hints. An experiment dispatches "boardticked",
-   * with the new `ticks`, and a star in a later round dispatches "boardstarred", with the new `starred`. */
+   * Once its consequences have been shown, a win dispatches "boardwon", whose detail says whether it `isSolved` without hints.
+   * An experiment dispatches "boardticked", with the new `ticks`, and a star in a later round "boardstarred", with the new `starred`. */
   dsBoard.play = (place, level, options = {}) => {
     const game = new Game(place, level, options);
     game.draw();
@@ -568,7 +567,6 @@
     if (options.run) game.act(() => dsBoard.restore(game, options.run));
     else if (level.prelude) game.act(() => game.startOver());
     else if (options.opensNormally && level.normalRun.length) game.showNormalRun().playWhenSeen();
-    place.dispatchEvent(new CustomEvent("boardstarted", { bubbles: true, detail: game }));
     return game;
   };
 })();

@@ -1,0 +1,104 @@
+"""A reload or a change of language brings back the same round, bet, design and board, in either browser."""
+
+import pytest
+
+from tests.book.test_readers_work import read
+from tests.book.test_shared_games import ENDING, HORSE, OLD_LINK, OPENING, PUZZLES
+from tests.book.visitors import Part
+
+pytestmark = pytest.mark.browser
+
+SHOP = "[data-boards=a-shop-and-its-warehouse]"
+ON_SCREEN = """const isOnScreen = ({ top, bottom }) => top < innerHeight && bottom > 0;
+  await until(() => atRest() && visible(place, "[data-do]").length && isOnScreen(place.getBoundingClientRect()));"""
+WORDS = """const parts = `.db-title, .db-goal, .db-stake, .db-card, .db-envelope, .db-todo, .db-verdict,
+    .db-position, .db-decisions, .db-version, .db-takeaway`;
+  return visible(place, parts).map((part) => part.innerText).sort()"""
+BUTTONS = """return visible(place, "[data-do]").map((button) => `${button.dataset.do} ${button.ariaPressed}`).sort()"""
+FOLLOW_THE_HINTS = """for (let next; !visible(place, ".db-verdict").length; next?.click()) {
+    await until(() => visible(place, atRest() ? ".db-pointed, .db-verdict" : ".db-sheet .db-pointed").length);
+    [next] = visible(place, ".db-pointed");
+  }"""
+
+
+def assert_that_a_reload_keeps(tab, board):
+    shown = board.do(ON_SCREEN + WORDS)
+    assert shown
+    tab.reload()
+    assert board.do(ON_SCREEN + WORDS) == shown
+
+
+def assert_that_the_other_language_keeps(tab, board):
+    words, buttons = board.do(ON_SCREEN + WORDS), board.do(BUTTONS)
+    tab.switch_language()
+    assert board.do(ON_SCREEN + BUTTONS) == buttons
+    tab.switch_language()
+    assert board.do(ON_SCREEN + WORDS) == words
+
+
+def test_every_round_of_a_puzzle_survives_from_its_first_moment(visitor):
+    tab = visitor().open(f"{PUZZLES}#vote-then-save")
+    board = tab.part(HORSE)
+    board.press(*OPENING, "plug", *ENDING, "round 2")
+    board.shows("Round 2")
+    board.press("Skip round")
+    board.shows("Round 3")
+    assert_that_a_reload_keeps(tab, board)
+
+    board.press("Skip round", "option 0")
+    assert_that_a_reload_keeps(tab, board)
+    assert_that_the_other_language_keeps(tab, board)
+
+    holds = "return book.levels['vote-then-save-3'].designs.find(({ verdict }) => verdict === 'holds').keys"
+    board.press("decision 0", *(f"option {place} {key}" for place, key in enumerate(board.do(holds))), "ship", "leave")
+    assert_that_a_reload_keeps(tab, board)
+    board.press("onward")
+    board.shows("Puzzle complete")
+    assert_that_a_reload_keeps(tab, board)
+    board.press("back")
+    assert board.do("return visible(place, '.db-verdict').length")  # The first round is still won.
+
+
+def test_a_broken_guarantee_and_a_bet_survive_before_the_next_move(visitor):
+    tab = visitor().open(f"{PUZZLES}#a-shop-and-its-warehouse")
+    board = tab.part(SHOP)
+    board.press("hint", "hint")
+    board.do(FOLLOW_THE_HINTS)
+    assert_that_a_reload_keeps(tab, board)
+    false = board.do("return book.levels[place.dataset.shown].guarantees[1]")
+    board.press("bet", f"option {false['number']}")
+    board.shows(false["text"])
+    assert_that_a_reload_keeps(tab, board)
+
+
+def test_a_shared_game_stays_in_the_other_language_and_gives_way_to_the_readers_own(visitor):
+    tab = visitor().open(OLD_LINK)
+    board = tab.part(HORSE)
+    board.press(*["Next step"] * 4, "Take over from here")
+    assert_that_the_other_language_keeps(tab, board)
+    board.press("reset", *OPENING, "plug", *ENDING)
+    board.shows("Your first star!")
+    assert_that_a_reload_keeps(tab, board)
+
+
+def test_a_game_on_a_chapters_board_survives(visitor):
+    tab = read(visitor())
+    tab.part(".draws_a_run", "Figure 25.6").do("place.scrollIntoView({ behavior: 'instant' })")
+    tab.part(".draws_a_run", "Figure 25.6").press("Watch and play this run", "Next step", "Take over from here", "lose")
+    board = tab.part(".draws_a_run .db-board")
+    assert "Alice" not in board.shows("Ann’s bank")
+    assert_that_a_reload_keeps(tab, board)
+    assert_that_the_other_language_keeps(tab, board)
+
+
+def test_a_phones_poster_says_that_a_game_will_go_on(page):
+    page.set_viewport_size({"width": 390, "height": 800})
+    page.goto(f"{PUZZLES}#vote-then-save")
+    page.locator(HORSE).evaluate("place => { place.dataset.wanted = ''; place.scrollIntoView(); }")
+    page.locator(HORSE).get_by_role("button", name="Play it").click()
+    Part(page.evaluate, "dialog.db-screen", "").press(*OPENING)
+    page.locator(".db-todo:visible").wait_for()
+    page.reload()
+    page.locator(HORSE).evaluate("place => { place.dataset.wanted = ''; place.scrollIntoView(); }")
+    page.get_by_role("button", name="Continue your game").click()
+    page.locator(".db-todo:visible").wait_for()
