@@ -505,10 +505,8 @@ class Deployment:
 
     def _check_replicas(self) -> None:
         for argument, example in _TABLES.items():
-            if not isinstance(value := getattr(self, argument), Mapping) and (argument, value) != (
-                "write_delays",
-                None,
-            ):
+            value = getattr(self, argument)
+            if not isinstance(value, Mapping) and (argument, value) != ("write_delays", None):
                 raise ValueError(f"`{argument}` must be a dictionary, such as {example}, but is {value!r}.")
         lists = {"replicas": self.replicas, "down": self.down, "clients": self.clients}
         for argument, value in (*lists.items(), *((f"groups[{name!r}]", each) for name, each in self.groups.items())):
@@ -567,8 +565,9 @@ class Deployment:
             if place in declared or place == _places.ANYWHERE:
                 continue
             peers = [peer for peer in declared if peer and peer.count("/") == min(place.count("/"), deepest)]
-            lacking = [peer for peer in peers if peer not in (most_specific_pair(links, peer, other) or ())]
-            if lacking := [peer for peer in lacking if peer != other or _places.is_typo(place, peer)]:
+            if len({end for link in links if place in link for end in link} - {place}) > 1:
+                peers = [peer for peer in peers if peer != other]  # With two neighbours, it isn't `other` misspelt.
+            if lacking := [peer for peer in peers if peer not in (most_specific_pair(links, peer, other) or ())]:
                 problem = _places.unknown(place, lacking, argument, "the place of a replica")
                 raise ValueError(f"{problem} If {place!r} is a different place, list it in `clients`.")
 

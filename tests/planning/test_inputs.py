@@ -79,6 +79,11 @@ def test_a_complete_table_of_delays_serves_any_of_its_places():
     assert replace(SYSTEM, replicas=REPLICAS[:2]).quorum_latency("west").mean() == pytest.approx(0.06, rel=1e-3)
 
 
+def test_a_misspelt_link_within_one_place_is_refused():
+    with pytest.raises(ValueError, match="names 'lno'"):
+        Deployment(["lon/1", "lon/2", "fra/1"], delays={("", ""): 0.001, ("lon", "fra"): 0.008, ("lon", "lno"): 0.0002})
+
+
 def test_an_unknown_client_is_refused_if_some_place_has_delays_of_its_own():
     with pytest.raises(ValueError, match="Did you mean 'fra'"):
         Deployment(["lon/1", "fra/1"], delays={("", ""): 0.001, ("fra", ""): 0.008}).quorum_latency("fr")
