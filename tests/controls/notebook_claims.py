@@ -11,6 +11,7 @@ from distlib._answer.teller import SENTENCES
 from distlib.analysis._stress import counterexample, search
 from distlib.claims import MIME_TYPE
 from tests.chapters import controls_path
+from tests.compiling import with_source
 from tests.controls.mistakes import converted
 from tests.repository import ROOT, code_cells, python_of, read, short
 
@@ -139,7 +140,7 @@ def results_of(chapter, name, mistake, factor=1, namespace=None):
         patch.object(counterexample, "SHRINKING_STEPS", 0),
         mistake.in_package(),
     ):
-        exec("\n".join([*before, last]), namespace)
+        exec(with_source("\n".join([*before, last])), namespace)
     (results,) = namespace["stated"]
     return results
 

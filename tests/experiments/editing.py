@@ -2,7 +2,6 @@
 
 import ast
 import io
-import linecache
 import re
 import sys
 import tomllib
@@ -17,6 +16,7 @@ from book.kernel.needs import code_of, needs
 from distlib import _listing, claims
 from distlib.figures.figure import taken
 from tests.chapters import expected_path, experiments_path
+from tests.compiling import with_source
 from tests.repository import ROOT, code_cells, python_of, read, short
 
 
@@ -119,9 +119,9 @@ def _part_of(cell, statements):
 
 def _execute(source, names):
     """Run a cell, and print the value of its last line as a notebook would."""
-    linecache.cache["<cell>"] = len(source), None, source.splitlines(keepends=True), "<cell>"  # A listing reads itself.
+    file = with_source(source).co_filename  # Listings and searches read the source, even that of an earlier cell.
     tree = ast.parse(source)
     last = tree.body.pop() if tree.body and isinstance(tree.body[-1], ast.Expr) else None
-    exec(compile(tree, "<cell>", "exec"), names)
-    if last and (value := eval(ast.unparse(last), names)) is not None:
+    exec(compile(tree, file, "exec"), names)
+    if last and (value := eval(compile(ast.Expression(last.value), file, "eval"), names)) is not None:
         print(value)

@@ -112,7 +112,7 @@ def test_an_experiment_agrees_with_its_model_unless_it_is_expected_not_to(chapte
         outcome = experiment(chapter, which, **{name: value})
     except ValueError as refusal:
         # Impossible values, such as a quorum of 20 among 3 replicas, may be refused by the cell or by name.
-        in_a_cell = traceback.extract_tb(refusal.__traceback__)[-1].filename == "<cell>"
+        in_a_cell = traceback.extract_tb(refusal.__traceback__)[-1].filename.startswith("<generated")
         if not ((in_a_cell and str(refusal).endswith(".")) or f"`{name}`" in str(refusal)):
             raise
         return
