@@ -37,6 +37,11 @@ def test_reads_that_lack_a_quorum_are_reported_as_unfinished():
     assert outcome.marks == "?"
 
 
+def test_the_figure_of_bobs_reads_has_a_column_for_each_replica():
+    outcome = edit(CHAPTER, "replicas=4, read=2, write=3, client", "replicas=5, read=3, write=3, client", following=2)
+    assert ">r5<" in outcome["draw_reads"](outcome["among_four"].violations["linearizable"]).html
+
+
 def test_it_takes_two_reads_to_detect_a_missing_write_back():
     mistake = Swap("Client", NoWriteBackClient, breaks="linearizable")
     assert fails(CHAPTER, "two-reads", mistake)
