@@ -24,7 +24,7 @@ def answers(words, monkeypatch):
         monkeypatch.setitem(linecache.cache, cells.FILE, (len(code), None, code.splitlines(keepends=True), cells.FILE))
         with pytest.raises((SyntaxError, TypeError, ZeroDivisionError)) as raised:
             cells.run(code, {"__name__": __name__})
-        english = cells.told(raised.value)
+        english = cells._error(raised.value, cells.FILE)
         both = english, in_html(english, words.say)
         return [unescape(html.removeprefix("<pre>").partition("</pre>")[0]).splitlines() for html in both]
 
