@@ -21,6 +21,7 @@ DIAL = """from distlib import dial, plot
 def draw(size):
     with plot("x", "y", "A line.", alt=f"The cost is {cost(size)}.") as axes:
         axes.plot([0, size])
+        axes.mark(1, size, drag="value")
 dial(draw, "size", (1, 2), 1, limits=(0, 100))"""
 INTERACT = """import ipywidgets, matplotlib.pyplot as plt
 @ipywidgets.interact(share=(0, 1, 0.1), count=(1, 9), case=["a", "b"], grid=False)
@@ -112,6 +113,8 @@ def test_an_edit_reruns_the_first_dependent_result_and_marks_the_other_dependent
         tab.wait_for(4, said)
     page.get_by_role("slider", name="size", exact=True).press("Home")
     tab.wait_for(4, "The cost is 3.")
+    page.locator(".kernel-dials.ds-movable .ds-scroll > svg").click(position={"x": 300, "y": 5})
+    tab.wait_for(4, "The cost is 6.")
 
 
 def test_a_result_is_marked_when_its_own_code_changes_or_an_edit_that_it_needs_runs_again(server, tab):
