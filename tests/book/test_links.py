@@ -65,6 +65,9 @@ def fault_of(words, file, anchor):
         return "there is no such file, so correct the path"
     if not anchor or not file.endswith(".ipynb"):
         return None
+    if anchor.startswith("cell-id="):  # JupyterLab follows these, in instructions that only a notebook shows.
+        cells = {f"cell-id={cell['id']}" for cell in read(ROOT / file)["cells"]}
+        return None if anchor in cells else "there is no such cell, so correct the ID"
     page, anchor = destination(REDIRECTS, file.removesuffix(".ipynb"), anchor)
     if f"{page}.ipynb" != file:
         return f"that place has moved to {page}#{anchor}, so update the link and its words"
