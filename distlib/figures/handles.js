@@ -48,6 +48,7 @@ function followPointer(root, move, release) {
 }
 
 // On a static page, move the slider to the stored picture whose handle is nearest.
+// eslint-disable-next-line no-unused-vars -- interactive.py appends the call.
 function onPage(figure) {
   if (!figure || figure.matches(".ds-movable")) return;
   const { handles } = JSON.parse(figure.querySelector("script[type='application/json']").textContent);
@@ -89,6 +90,7 @@ function onPage(figure) {
 }
 
 // In Jupyter, the kernel has the pictures. This widget is empty, and finds its neighbours once it has been laid out.
+// eslint-disable-next-line no-unused-vars -- interactive.py appends the call.
 function inWidget({ model, el }) {
   const observer = new ResizeObserver(() => {
     if (!el.parentElement) return;
