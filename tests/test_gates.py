@@ -103,7 +103,8 @@ def run_ci(tmp_path):
     (tmp_path / "make.py").write_text('PYTHONS = "3.22 3.21 3.20"\n', "utf-8")
     for name in ("make", "apt-get", "chromium", "chromium-headless-shell", "firefox-esr"):
         (tmp_path / "bin" / name).write_text(
-            '#!/bin/sh\necho "$*" >> calls\n! echo "$*" | grep -qxE "$FAILING"', "utf-8"
+            '#!/bin/sh\necho "$*" >> calls\necho "$1:$PYTEST_ADDOPTS" >> options\n! echo "$*" | grep -qxE "$FAILING"',
+            "utf-8",
         )
         (tmp_path / "bin" / name).chmod(0o755)
 
@@ -120,6 +121,14 @@ def test_ci_tests_the_oldest_and_the_newest_python(run_ci):
     status, ending, tests = run_ci()
     assert (status, tests) == (0, ["test-pythons PYTHONS=3.20", "test-pythons PYTHONS=3.22"])
     assert "All checks passed" in ending
+
+
+@pytest.mark.parametrize(("failing", "runs_in_part"), [("nothing", 1), ("pythons PYTHONS=3.20", 0)])
+def test_only_a_second_python_leaves_chapters_out(run_ci, tmp_path, failing, runs_in_part):
+    run_ci(failing=failing)
+    calls = [call.split(":") for call in (tmp_path / "options").read_text("utf-8").splitlines()]
+    assert [task for task, options in calls if "test" in task and options] == ["test-pythons"] * runs_in_part
+    assert ["test-pythons", ""] in calls
 
 
 @pytest.mark.parametrize("version", ["3.20", "3.22"])
