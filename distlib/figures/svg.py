@@ -141,6 +141,7 @@ def rectangle(x: float, y: float, width: float, height: float, css: str, *, corn
 
 
 def circle(centre: Point, radius: float, css: str) -> str:
+    """Draw a circle."""
     return element("circle", cx=centre[0], cy=centre[1], r=radius, class_=css)
 
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import re
 from textwrap import fill
+from types import SimpleNamespace
 
 import pytest
 
@@ -74,7 +75,7 @@ def test_a_list_is_not_split_inside_parentheses():
 def test_a_game_from_a_cell_uses_the_boards_catalogue_as_well_as_the_pages(monkeypatch):
     tables = {"zh": Words({"Bank": "银行"}), "replays": Words({"Coordinator": "协调者"})}
     monkeypatch.setattr(translation, "words_of", tables.__getitem__)
-    monkeypatch.setattr(cell_to_board, "_open", lambda cell, is_figure: (None, ""))
+    monkeypatch.setattr(cell_to_board, "_open", lambda cell, is_figure: (SimpleNamespace(display=None), ""))
     monkeypatch.setattr(cell_to_board, "_boards", {})
     monkeypatch.setattr(cell_to_board, "_answer", lambda *_: [{"name": "Bank"}, {"name": "Coordinator"}])
     assert json.loads(cell_to_board.ask("", "zh", 0, "level")) == [{"name": "银行"}, {"name": "协调者"}]
