@@ -84,6 +84,13 @@ def test_importing_a_search_does_not_make_an_edit_run_the_chapter_again(chapter)
     assert chapter.run(imports, "a = 1", "b = 3") == ["b = 3"]
 
 
+def test_sentences_that_are_added_below_an_edit_are_taken_back_without_running_the_story_again(chapter):
+    above = "what_went_wrong = {'safe': 1}", "story = 1"
+    chapter.run(*above, "listing = 1", "what_went_wrong |= {'safe': 2, 'live': 3}")
+    assert chapter.run(*above, "listing = 2") == ["listing = 2"]
+    assert chapter.names["what_went_wrong"] == {"safe": 1}
+
+
 def test_a_cached_function_forgets_what_it_computed_for_an_undone_cell(chapter):
     for size in (1, 2):
         chapter.run("from functools import cache\nf = cache(lambda: size)", f"size = {size}; x = f()")

@@ -3,7 +3,8 @@
 Before each cell we keep a checkpoint: the global names, and a fingerprint of their values. Putting the names back
 undoes the later cells, unless one of them changed a value in place, for example by drawing from a generator. The
 fingerprint then differs, so we go further back, to before the value was made. Only a new process undoes a change to a
-library, except for the edits of listings, which a checkpoint records.
+library, except for the edits of listings, which a checkpoint records. It also records `what_went_wrong`, which most
+chapters extend in place between a listing and its check.
 """
 
 from __future__ import annotations
@@ -24,6 +25,7 @@ from matplotlib.artist import Artist
 
 from book.kernel.libraries import Libraries
 from distlib import _listing
+from distlib._answer.teller import SENTENCES
 from distlib._hooks import Hook
 from distlib.runtimes.explorer.verdict import Exploration
 from distlib.runtimes.run import Run
@@ -110,6 +112,13 @@ class Checkpoint:
     patches: object
     random_states: bytes | None
     edits: _listing.Edits
+    sentences: dict[str, Any] | None
+
+    def restore_sentences(self) -> None:
+        """Give the chapter's `what_went_wrong` the entries that it had before the cell."""
+        if self.sentences is not None:
+            self.names[SENTENCES].clear()
+            self.names[SENTENCES].update(self.sentences)
 
 
 class History:
@@ -135,10 +144,11 @@ class History:
             return
         patches = self._patches()
         for number, checkpoint in reversed(list(enumerate(self._checkpoints))):
-            is_on_the_way = self.done[:number] == list(sources[:number]) and checkpoint.patches == patches
-            if is_on_the_way and checkpoint.fingerprint == self._fingerprint(checkpoint.names):
-                self._restore(number)
-                return
+            if self.done[:number] == list(sources[:number]) and checkpoint.patches == patches:
+                checkpoint.restore_sentences()
+                if checkpoint.fingerprint == self._fingerprint(checkpoint.names):
+                    self._restore(number)
+                    return
         raise RestartError
 
     @contextmanager
@@ -147,7 +157,9 @@ class History:
         if len(self._checkpoints) == len(self.done):
             names, patches, states = dict(self._names), self._patches(), _random_states()
             used = None if states == self._unused_random_states else states
-            self._checkpoints.append(Checkpoint(names, self._fingerprint(names), patches, used, _listing._in_force))
+            sentences = dict(names[SENTENCES]) if type(names.get(SENTENCES)) is dict else None
+            edits = _listing._in_force
+            self._checkpoints.append(Checkpoint(names, self._fingerprint(names), patches, used, edits, sentences))
         self._is_unfinished = True
         with self._libraries.watching_imports():
             yield
