@@ -23,7 +23,7 @@ from zipfile import ZIP_DEFLATED, ZipFile, ZipInfo
 
 from playwright._impl._driver import compute_driver_executable
 
-from book._ext.page_scripts import is_drawn, is_live
+from book._ext.page_scripts import drawn_places, live_places
 from book.cells import MISSING
 from book.kernel.needs import code_of, needs
 from book.kernel.needs import used as used
@@ -119,7 +119,7 @@ def memory_checksum(folder: Path) -> str:
 
 def all_cells(book: Path = ROOT) -> dict[str, list[dict[str, str]]]:
     """Return each page's interactive cells: first the editable ones, then those that draw a playable run."""
-    drawn, tried = live_cells(book, is_drawn), live_cells(book) | written_cells(book)
+    drawn, tried = live_cells(book, drawn_places), live_cells(book) | written_cells(book)
     return {page: tried.get(page, []) + drawn.get(page, []) for page in tried | drawn}
 
 
@@ -138,16 +138,15 @@ def pack(path: Path, book: Path = ROOT, words: Mapping[str, Any] = MappingProxyT
 
 
 def live_cells(
-    book: Path = ROOT, is_wanted: Callable[[dict[str, Any]], bool] = is_live
+    book: Path = ROOT, places_in: Callable[[list[dict[str, Any]]], list[int]] = live_places
 ) -> dict[str, list[dict[str, str]]]:
     """Return each chapter's editable cells, with the code that they depend on and the code that checks them."""
     chapters = book / "chapters"
     found = {}
     for path in sorted(chapters.rglob("*.ipynb")):
         cells = [cell for cell in json.loads(path.read_text(encoding="utf-8"))["cells"] if cell["cell_type"] == "code"]
-        live = [number for number, cell in enumerate(cells) if is_wanted(cell)]
         page = path.relative_to(chapters).with_suffix("").as_posix()
-        found[page] = [in_context(cells, number) for number in live]
+        found[page] = [in_context(cells, number) for number in places_in(cells)]
     return {page: cells for page, cells in found.items() if cells}
 
 

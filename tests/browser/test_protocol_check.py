@@ -12,7 +12,7 @@ from shutil import unpack_archive
 
 import pytest
 
-from book._ext.page_scripts import CHECK_CLASS, DRAWN_CLASS, is_drawn, protocol_cells
+from book._ext.page_scripts import CHECK_CLASS, DRAWN_CLASS, drawn_places, protocol_cells
 from tests.repository import NOTEBOOKS, ROOT, code_cells, read
 from tests.test_listing import CARELESS, IMPORTS, REPLICA
 from tools.bundle_python import pack
@@ -79,8 +79,9 @@ def tagged(name: str) -> tuple[list[str], list[set[str]]]:
     """Return the code of a chapter's cells, and the classes that they have in its page."""
     cells = code_cells(CHAPTERS[name])
     classes = [{f"tag_{tag}" for tag in cell["metadata"].get("tags", ())} for cell in cells]
-    drawn = [{DRAWN_CLASS} if is_drawn(cell) else set() for cell in cells]
-    return ["".join(cell["source"]).strip() for cell in cells], [*map(set.union, classes, drawn)]
+    for place in drawn_places(cells):
+        classes[place].add(DRAWN_CLASS)
+    return ["".join(cell["source"]).strip() for cell in cells], classes
 
 
 @pytest.mark.parametrize("name", CHAPTERS)

@@ -7,7 +7,7 @@ from xml.etree import ElementTree
 import nbformat
 from bs4 import BeautifulSoup
 
-from book._ext.page_scripts import is_drawn
+from book._ext.page_scripts import drawn_places
 from distlib import dial
 from distlib.figures.figure import Figure, stylesheet
 from distlib.figures.svg import Drawing, text
@@ -86,11 +86,18 @@ def test_a_stored_drawing_is_compared_by_meaning():
 
 
 def test_a_stored_drawing_is_translated_and_stays_playable():
-    cell = nbformat.v4.new_code_cell("draw()", outputs=outputs(stored(label().html)))
+    cell = nbformat.v4.new_code_cell("draw(explore(nodes))", outputs=outputs(stored(label().html)))
     in_notebook({"cells": [cell]}, {}.get, {}.get, {"step": "步"}.get)
     (svg,) = images(cell.outputs[0].data["text/html"])
     assert ">步</text>" in svg
-    assert is_drawn(cell)
+    assert drawn_places([cell]) == [0]
+
+
+def test_a_drawing_is_playable_only_if_its_run_was_explored():
+    makers = [nbformat.v4.new_code_cell(code) for code in ("found = explore(nodes)", "scripted = Play(nodes)")]
+    shown = outputs(stored(label().html))
+    drawings = [nbformat.v4.new_code_cell(f"draw({name})", outputs=shown) for name in ("found", "scripted")]
+    assert drawn_places([*makers, *drawings]) == [2]
 
 
 def test_every_drawing_in_the_notebooks_is_a_well_formed_image():
