@@ -66,7 +66,6 @@ def test_a_failed_creation_can_still_succeed_but_only_once(member):
     assert shell(member, creation) == HAS_ID
 
 
-@pytest.mark.slow
 def test_a_booking_that_times_out_survives_the_leaders_crash_and_its_retry_finds_the_id():
     with EtcdCluster(3, election_ms=2000) as cluster:
         leader = cluster.leader()
