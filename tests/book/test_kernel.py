@@ -382,7 +382,8 @@ def test_the_calculator_and_a_board_work_in_the_page(server, tab, page):
 def test_a_plain_interact_and_a_choice_between_cases_work_in_the_page(server, tab, page):
     tab.open(server)
     tab.write(1, INTERACT)
-    assert "0.5 3 a False" in tab.run(1)
+    tab.run(1)
+    tab.wait_for(1, "0.5 3 a False")  # The output appears once its image is decoded.
     page.get_by_role("slider", name="share").press("ArrowRight")
     page.get_by_role("slider", name="count").press("End")
     page.get_by_role("combobox", name="case").select_option("b")
@@ -393,6 +394,21 @@ def test_a_plain_interact_and_a_choice_between_cases_work_in_the_page(server, ta
     tab.run(2)
     page.locator(".kernel-dials .ds-choices").get_by_text("high").click()
     tab.wait_for(2, "The cost is high.")
+
+
+def test_an_image_that_is_slow_to_decode_does_not_replace_a_later_output(server, tab, page):
+    tab.open(server)
+    page.evaluate(
+        "() => { window.decoding = []; Image.prototype.decode = () => new Promise((done) => decoding.push(done)); }"
+    )
+    tab.write(1, INTERACT)
+    tab.run(1)
+    earlier = page.evaluate("decoding.length")
+    page.get_by_role("slider", name="share").press("ArrowRight")
+    finish_later_ones = f"decoding.splice({earlier}).forEach((done) => done())"
+    tab.do(1, f"await until(() => {{ {finish_later_ones}; return cell.innerText.includes('0.6 3 a'); }})")
+    page.evaluate("decoding.forEach((done) => done())")
+    assert "0.6 3 a False" in tab.answer(1)
 
 
 def test_the_chinese_edition_answers_in_chinese(server, tab):

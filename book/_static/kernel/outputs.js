@@ -106,11 +106,12 @@ const VIEWS = {
     let shown;
     widget.redraw = () => {
       if (shown === widget.captured) return;
-      shown = widget.captured;
+      const outputs = (shown = widget.captured);
       const next = make("div");
-      for (const output of shown) display(next, output, widgets, send);
-      // Swapping in an image that isn't decoded yet would make the page jump.
-      Promise.allSettled([...next.querySelectorAll("img")].map((image) => image.decode())).then(() => view.replaceChildren(next));
+      for (const output of outputs) display(next, output, widgets, send);
+      // Swapping in an image that isn't decoded yet would make the page jump. Newer outputs may arrive in the meantime.
+      const decoded = Promise.allSettled([...next.querySelectorAll("img")].map((image) => image.decode()));
+      decoded.then(() => shown === outputs && view.replaceChildren(next));
     };
     return view;
   },
