@@ -14,6 +14,7 @@ from pathlib import Path
 
 from playwright.sync_api import sync_playwright
 
+from make import CHROMIUM
 from tests.book.reading import VOTING, Server, Tab
 from tests.platforms import IS_ROOT
 from tests.repository import ROOT
@@ -40,7 +41,8 @@ def visit(page, server):
 def main(release):
     with Server(ROOT / "build/_build/html") as server, sync_playwright() as driver:
         options = ["--no-sandbox"] if IS_ROOT else []
-        browser = driver.chromium.launch(executable_path=shutil.which("chromium"), args=options)
+        program = next(filter(None, map(shutil.which, CHROMIUM)))
+        browser = driver.chromium.launch(executable_path=program, args=options)
         storage = visit(browser.new_page(), server)
     text = json.dumps({"storage": {"en": storage}}, ensure_ascii=False, indent=1, sort_keys=True)
     (HERE / "pages" / f"stored_{release}.json").write_text(text + "\n", "utf-8")

@@ -12,7 +12,7 @@ from tests.repository import NOTEBOOKS, ROOT
 
 pytestmark = pytest.mark.slow
 
-RELEASE = "66393a44"
+RELEASE = "37df8883"
 GUIDES = ("README.md", "book/your_own.md", "book/teaching.md", "book/reference_planning.md")
 CHAPTERS = [path.relative_to(ROOT).as_posix() for path in NOTEBOOKS if not path.name.startswith("lab_")]
 
