@@ -189,33 +189,6 @@ def test_a_failover_loses_a_logical_replication_slot() -> None:
         assert (old.execute(slots), new.execute(slots)) == ([("outbox",)], [])
 
 
-def test_a_delayed_standby_stops_before_a_mistake_only_if_it_is_restarted_with_its_target(server: Postgres) -> None:
-    open_account(server, 9)
-    settings = {"recovery_min_apply_delay": "1h"}
-    with (
-        server.standby("reloaded", settings=settings) as reloaded,
-        server.standby("restarted", settings=settings) as restarted,
-    ):
-        ((before,),) = server.execute("SELECT clock_timestamp()::text")
-        ((after,),) = server.execute("DROP TABLE account", "SELECT pg_current_wal_flush_lsn()")
-        received = f"SELECT pg_last_wal_receive_lsn() >= '{after}'"
-        wait_until("the mistake", lambda: reloaded.execute(received) == restarted.execute(received) == [(True,)], 60)
-        for standby in (reloaded, restarted):
-            standby.execute(f"ALTER SYSTEM SET recovery_target_time = '{before}'", "SELECT pg_reload_conf()")
-
-        reloaded.promote()
-        assert reloaded.execute("SELECT to_regclass('account')") == [(None,)]
-
-        restarted.stop()
-        restarted.start()
-        paused = "SELECT pg_get_wal_replay_pause_state()"
-        wait_until("the recovery to pause", lambda: restarted.execute(paused) == [("paused",)], 60, 0.1)
-        with pytest.raises(server.driver.errors.LockNotAvailable):
-            restarted.execute("SET lock_timeout = '100ms'", "SELECT balance FROM account")
-        restarted.promote()
-        assert balance(restarted) == 9
-
-
 def shared_memory() -> set[str]:
     """Return the system's named and System V shared memory segments."""
     named = Path("/dev/shm")

@@ -1,0 +1,160 @@
+"""The restores that *Recovery points* recommends, each followed by a second restore from the same old backup."""
+
+import os
+import re
+import shutil
+import subprocess
+from contextlib import ExitStack
+
+import pytest
+
+from distlib.systems import postgres
+from distlib.systems.postgres import Postgres
+from distlib.systems.server import LOOPBACK, data_folder, wait_until
+from tests.repository import ROOT, read
+
+pytestmark = pytest.mark.labs
+
+CELLS = read(ROOT / "chapters/fault_tolerance/recovery_points.ipynb")["cells"]
+ADVICE = "".join("".join(cell["source"]) for cell in CELLS)
+(STAY_OUT,) = re.findall(r"add `(.*?)` to the end of its `postgresql.auto.conf`", ADVICE)
+(STOP_BEFORE_MISTAKE,) = re.findall(r"(?s)```ini\n(.*?)```", ADVICE)
+(MOVE_BACK,) = re.findall(r"(?s)```sh\n(.*?)```", ADVICE)
+
+
+def shell(script, folder, **variables):
+    """Run a script that calls PostgreSQL's programs, and return what it prints."""
+    environment = {"PATH": os.pathsep.join([str(postgres._programs()), os.defpath]), **variables}
+    return subprocess.check_output(["sh", "-ec", script], cwd=folder, env=environment, text=True, timeout=120)
+
+
+def address(server):
+    return f"host={LOOPBACK} port={server.port} user=postgres dbname=postgres"
+
+
+def insert(server, table, name):
+    server.execute(f"INSERT INTO {table} (name) VALUES (%s)", parameters=(name,))
+
+
+def rows(server, table):
+    return server.execute(f"SELECT id, name FROM {table} ORDER BY id")
+
+
+def names(server):
+    return [name for _, name in rows(server, "accounts")]
+
+
+class Billing:
+    """A server that archives its log, and its only backup, in which Ann has an account."""
+
+    def __init__(self, stack):
+        self.stack = stack
+        self.archive = data_folder("archive-", in_memory=True)
+        self.backup = data_folder("backup-", in_memory=True)
+        postgres._own(self.archive)
+        self.old = stack.enter_context(Postgres("old", in_memory=True))
+        self.old.execute(
+            "ALTER SYSTEM SET archive_mode = on",
+            f"ALTER SYSTEM SET archive_command = 'cp %p {self.archive}/new && mv {self.archive}/new {self.archive}/%f'",
+            "CREATE TABLE accounts (id serial, name text)",
+            "CREATE TABLE invoices (id serial, name text)",
+        )
+        self.old.stop()
+        self.old.start()
+        insert(self.old, "accounts", "Ann")
+        shell('pg_basebackup -d "$OLD" -D data -c fast -N', self.backup, OLD=address(self.old))
+
+    def archive_log(self, server):
+        """Close a server's current log file, and return its name once it is in the archive."""
+        ((name,),) = server.execute("SELECT pg_walfile_name(pg_switch_wal())")
+        wait_until(f"{name} to be archived", (self.archive / name).exists, 120)
+        return name
+
+    def restore(self, settings=""):
+        """Start a server from the backup, with extra settings, and return it once it has finished recovering."""
+        server = Postgres("restored", in_memory=True)
+        self.stack.callback(shutil.rmtree, server.folder)
+        data = shutil.copytree(self.backup / "data", server.folder / "data")
+        (data / "recovery.signal").touch()
+        with (data / "postgresql.auto.conf").open("a", encoding="utf-8") as file:
+            file.write(f"restore_command = 'cp {self.archive}/%f %p'\n{settings}\n")
+        postgres._own(server.folder)
+        self.stack.enter_context(server)
+        wait_until("the recovery", lambda: server.execute("SELECT pg_is_in_recovery()") == [(False,)], 120, 0.1)
+        return server
+
+    def restore_before_mistake(self):
+        records = shell(f"pg_waldump {self.archive_log(self.old)} || true", self.archive)  # It fails at the log's end.
+        (transaction,) = re.findall(r"tx: +(\d+),.* COMMIT .*; rels:", records)
+        return self.restore(STOP_BEFORE_MISTAKE.replace("754", transaction).replace("/archive", str(self.archive)))
+
+
+@pytest.fixture
+def billing():
+    with ExitStack() as stack:
+        billing = Billing(stack)
+        stack.callback(shutil.rmtree, billing.archive)
+        yield billing
+
+
+@pytest.mark.parametrize(("settings", "expected"), [(STAY_OUT, ["Ann", "Bob"]), ("", ["Ann"])], ids=["off", "on"])
+def test_a_restore_after_a_drill_has_the_later_writes_only_if_the_drill_did_not_archive(billing, settings, expected):
+    drill = billing.restore(settings)
+    if drill.execute("SHOW archive_mode") == [("on",)]:
+        billing.archive_log(drill)
+    insert(billing.old, "accounts", "Bob")
+    billing.archive_log(billing.old)
+    billing.old.kill()
+
+    assert names(billing.restore()) == expected
+
+
+@pytest.mark.parametrize(
+    ("settings", "expected"), [("", ["Ann", "Bob", "Cat"]), (STAY_OUT, ["Ann", "Bob"])], ids=["from the start", "later"]
+)
+def test_a_second_restore_has_a_replacements_writes_only_if_it_archived_from_the_start(billing, settings, expected):
+    insert(billing.old, "accounts", "Bob")
+    billing.archive_log(billing.old)
+    billing.old.kill()
+
+    replacement = billing.restore(settings)
+    if settings:
+        replacement.execute("ALTER SYSTEM SET archive_mode = on")
+        replacement.stop()
+        replacement.start()
+    insert(replacement, "accounts", "Cat")
+    billing.archive_log(replacement)
+    assert replacement.execute("SELECT failed_count FROM pg_stat_archiver") == [(0,)]
+    replacement.kill()
+
+    assert names(billing.restore()) == expected
+
+
+def test_a_dropped_table_comes_back_with_its_sequence_and_survives_the_next_restore(billing):
+    insert(billing.old, "accounts", "Bob")
+    billing.old.execute("DROP TABLE accounts")
+    insert(billing.old, "invoices", "after the mistake")
+
+    copy = billing.restore_before_mistake()
+    assert names(copy) == ["Ann", "Bob"]
+    shell(MOVE_BACK, billing.backup, COPY=address(copy), OLD=address(billing.old))
+    insert(billing.old, "accounts", "Cat")
+    insert(billing.old, "invoices", "after the repair")
+    billing.archive_log(billing.old)
+    billing.old.kill()
+
+    replacement = billing.restore()
+    assert names(replacement) == ["Ann", "Bob", "Cat"]
+    assert len(dict(rows(replacement, "accounts"))) == 3
+    assert rows(replacement, "invoices") == [(1, "after the mistake"), (2, "after the repair")]
+
+
+def test_switching_over_to_the_copy_issues_a_number_twice(billing):
+    billing.old.execute("DROP TABLE accounts")
+    insert(billing.old, "invoices", "after the mistake")
+
+    copy = billing.restore_before_mistake()
+    (row,) = rows(billing.old, "invoices")
+    copy.execute("INSERT INTO invoices VALUES (%s, %s)", parameters=row)
+    insert(copy, "invoices", "after the switch")
+    assert [number for number, _ in rows(copy, "invoices")] == [1, 1]
