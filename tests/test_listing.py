@@ -1,9 +1,11 @@
 """An edited listing changes the library until it is undone, and an edit that can't be applied is refused."""
 
 import ast
+import builtins
 import linecache
 from concurrent.futures import Executor
 from functools import cache
+from symtable import symtable
 from textwrap import indent
 from unittest.mock import Mock
 
@@ -12,14 +14,15 @@ import pytest
 from book import cells as sandbox
 from book.kernel.needs import code_of, needs
 from distlib import _listing, claim, claims, deploy, explain, explore, listing, stress
-from distlib._listing import ListingError, checksums
+from distlib._listing import ListingError, checksums, globals_in
 from distlib.consistency import consensus
 from distlib.consistency import voting as vote
 from distlib.consistency.voting import protocol
 from distlib.runtimes.simulator.many_seeds import replicate
 from tests.controls.mistakes import Patch
 from tests.experiments.editing import cells_of, run_edited
-from tools._chapter.listings import UnlistableError, refresh
+from tests.repository import NOTEBOOKS, code_cells, python_of, read, short
+from tools._chapter.listings import UnlistableError, is_listing, refresh
 from tools.translation.segments import in_code
 
 IMPORTS = "from distlib import listing\nfrom distlib.consistency import consensus, voting as vote\n"
@@ -251,3 +254,31 @@ def test_deleting_one_line_of_raft_shows_two_customers_with_the_same_number():
     assert outcome.marks == "✓✓✗"  # The two simulations pass, and the first search fails.
     assert "tells customer a: number 1" in outcome.text
     assert "tells customer b: number 1" in outcome.text
+
+
+def listings_in(cell):
+    """Return the code that a cell shows, as an editable listing or as the output of `source`."""
+    outputs = [output.get("data", {}) for output in cell["outputs"]]
+    printed = ["".join(each["text/plain"]) for each in outputs if "ds-source" in "".join(each.get("text/html", ""))]
+    return [python_of(cell)] if is_listing(cell) else printed
+
+
+def names_defined_by(code):
+    return {each.get_name() for each in symtable(code, "cell", "exec").get_symbols() if each.is_local()}
+
+
+def names_needed_by(code):
+    tree = ast.parse(code)
+    for function in (node for node in ast.walk(tree) if isinstance(node, ast.FunctionDef)):
+        for variable in (node for node in ast.walk(function) if isinstance(node, ast.AnnAssign)):
+            variable.annotation = ast.Constant(None)  # Python never evaluates a local variable's annotation.
+    return globals_in(tree) - names_defined_by(code)
+
+
+@pytest.mark.parametrize("path", NOTEBOOKS, ids=short)
+def test_a_listing_finds_its_names_when_it_is_pasted_into_the_next_cell(path):
+    defined, missing = set(dir(builtins)), []
+    for cell in code_cells(read(path)):
+        defined |= names_defined_by(python_of(cell))
+        missing += [(cell["id"], name) for code in listings_in(cell) for name in names_needed_by(code) - defined]
+    assert missing == [], "import each of these names above the cell that lists it"
