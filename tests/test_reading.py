@@ -66,6 +66,17 @@ def test_western_text_that_is_valid_in_another_encoding_is_read(saved, names):
     assert read_text(saved(names.encode("cp1252"))) == names
 
 
+@pytest.mark.parametrize("names", ["montréal málaga bogotá", "orléans orléans", "cancún århus zürich cancún orléans"])
+def test_a_few_western_names_among_dates_are_not_taken_for_cyrillic_or_japanese(saved, names):
+    text = "server;start;end\n" + "".join(f"{name}-1;2025-08-01 09:00;2025-10-19 17:00\n" for name in names.split())
+    assert read_text(saved(text.encode("cp1252"))) == text
+
+
+@pytest.mark.parametrize("text", ["PAR1 outages", "BMC,start", 50 * "\x1b[31mdb1", "Zürich <meta charset=cp1252>"])
+def test_utf8_is_read_whatever_it_resembles(saved, text):
+    assert read_text(saved(text.encode())) == text
+
+
 def test_chinese_text_that_is_valid_in_another_encoding_is_read(saved):
     names = "机房A,机房b,衢州１号\u3000主库"
     assert read_text(saved(names.encode("gb18030"))) == names

@@ -20,8 +20,11 @@ UNCHECKED_BYTES: Final = 2**25
 
 COMPRESSIONS: Final = {".gz": "gzip", ".bz2": "bz2", ".xz": "xz", ".lzma": "lzma", ".zst": "zstd", ".zip": "zip"}
 _UNICODE: Final = ("utf-8", "utf-8-sig", "utf-16", "utf-16-le", "utf-16-be", "utf-32")
-ENCODINGS: Final = (*_UNICODE, "cp1252", "cp1251", "cp932", "gb18030")
-"""Given a free choice, or Windows-1250 too, the library takes most short files in Windows-1252 for something else."""
+ENCODINGS: Final = (*_UNICODE, "cp1252", "cp1254", "cp1251", "cp932", "gb18030")
+"""Given a free choice, or Windows-1250 too, the library takes most short files in Windows-1252 for something else.
+
+When Western names look Irish, it prefers its second choice. Windows-1254, which has the same accents, fills that place.
+"""
 
 
 def read_text(path: str | Path, max_bytes: int | None = None) -> str:
