@@ -23,6 +23,7 @@ MAX_PLACES = 100
 """The limit on the number of rows or columns of a matrix."""
 MAX_ROUND_TRIP_SECONDS = 60
 
+_SHAPE = "The file must be a matrix with one row and one column for each place, so pivot any list of pairs."
 _BLANKS = ("", "-", "--", "–", "—", "x", "n/a", "na", "#n/a", "nan", "null", "none")
 _UNIT = r"(?:[mnµμ]s|[mnuµμ]?secs?|(?:milli|micro|nano)?seconds?|millis|micros|nanos)"
 _SHORT_UNIT = r"(?-i:us|s)"  # which could also be a country or the end of a word
@@ -68,19 +69,18 @@ def read_matrix(path: Path, unit: str, places: Sequence[str]) -> Matrix:
     """Read a matrix. `unit` applies to bare numbers, and headings are matched to `places` regardless of case."""
     matrix = Matrix(path, read_text(path), {}, {}, {})
     delimiter, (header, *body), notes = _rows(matrix, places)
-    if max(len(body), len(header.cells) - 1) > MAX_PLACES:
-        raise matrix.error(f"The matrix exceeds the limit of {MAX_PLACES} places. Remove unused ones.", header.line)
     spellings = _spellings(places)
+    named = [{_name_and_unit(cell)[0].casefold() for cell in row.cells} & spellings.keys() for row in (header, *body)]
+    if not named[0] and any(len(each) > 1 for each in named):
+        raise matrix.error(f"The rows name two places each. {_SHAPE}", header.line)
+    if max(len({row.cells[0] for row in body}), len(header.cells) - 1) > MAX_PLACES:
+        raise matrix.error(f"The matrix exceeds the limit of {MAX_PLACES} places. Remove unused ones.", header.line)
 
     def label(cell: str, line: int, seen: dict[str, int]) -> tuple[str, str]:
         name, own_unit = _name_and_unit(cell)
         name = name if name in places else spellings.get(name.casefold(), name)
         if name in seen:
-            raise matrix.error(
-                f"The place {shortened(name)!r} appears twice. The file must be a matrix with one row and one column "
-                "for each place.",
-                line,
-            )
+            raise matrix.error(f"The place {shortened(name)!r} appears twice. {_SHAPE}", line)
         seen[name] = line
         return name, own_unit
 

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import re
 from collections.abc import Collection, Iterable
-from difflib import get_close_matches
 from functools import lru_cache
+
+from distlib.planning._files import closest
 
 ANYWHERE = "client"
 """The name of a client that is in no particular place. It is always accepted."""
@@ -33,10 +34,9 @@ def pattern(path: str) -> str:
 
 
 def unknown(place: str, known: Collection[str], argument: str, kind: str = "a known place") -> ValueError:
-    """Return the error for an unknown place, which suggests the most similar known one."""
-    by_lowercase = {name.lower(): name for name in known if name}
-    nearest = get_close_matches(str(place).lower(), by_lowercase, n=1, cutoff=0)
-    suggestion = f" Did you mean {by_lowercase[nearest[0]]!r}?" if nearest else ""
+    """Return the error for an unknown place, which suggests a known one if it is similar."""
+    similar = closest(str(place), known)
+    suggestion = f" Did you mean {similar!r}?" if similar else ""
     return ValueError(f"`{argument}` names {place!r}, which is not {kind} in this deployment.{suggestion}")
 
 

@@ -527,6 +527,8 @@ def test_a_missing_setting_gets_no_default(command: Command, key: str) -> None:
         (MATRIX.replace("\ncentral", "\ncentrl"), 3, "Did you mean 'central'?"),
         (MATRIX.replace("\neast", "\nBoston"), 2, "Did you mean 'east'?"),
         (MATRIX.replace("\nwest", "\neast"), 4, "appears twice"),
+        ("from,to,ms\neast,central,30\ncentral,west,40\nwest,east,60", 1, "pivot any list of pairs"),
+        ("src,dst,mean\n" + "".join(f"p{a},p{b},9\n" for a in range(12) for b in range(12)), 3, "pivot any list"),
         (MATRIX.replace("\nwest", "\n"), 4, "no name"),
         (MATRIX.replace("60.5", "60,5"), 2, "decimal comma"),
         (MATRIX.replace("central,30", "central,3"), 3, "opposite direction"),

@@ -70,9 +70,15 @@ def test_a_client_need_not_be_at_a_replica(client, seconds):
 @pytest.mark.parametrize("link", [("lon", "fr"), ("fr", ""), ("lon", "paris"), ("lon/1", "fr/1"), ("lon", "fra/1/x")])
 def test_a_link_that_matches_nothing_is_refused_however_it_is_spelt(link):
     delays = {("", ""): 0.001, link: 0.008}
-    with pytest.raises(ValueError, match=r"Did you mean '(fra|lon).*list it in `clients`"):
+    with pytest.raises(ValueError, match=r"not the place of a replica.*list it in `clients`"):
         Deployment(["lon/1", "fra/1"], delays=delays)
     Deployment(["lon/1", "fra/1"], delays=delays, clients=[place for place in link if place])
+
+
+@pytest.mark.parametrize(("place", "advice"), [("tokyo", r"deployment\. If"), ("fr", "Did you mean 'fra'")])
+def test_only_a_similar_place_is_suggested(place, advice):
+    with pytest.raises(ValueError, match=advice):
+        Deployment(["lon/1", "fra/1"], delays={("", ""): 0.001, (place, ""): 0.008})
 
 
 def test_a_complete_table_of_delays_serves_any_of_its_places():
