@@ -7,7 +7,7 @@ import io
 import json
 import re
 from collections import Counter
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from typing import Any, Final
 
 DELIMITERS: Final = "\t;|,"
@@ -83,13 +83,13 @@ def json_records(text: str, decoder: json.JSONDecoder | None = None) -> Iterator
         raise ValueError(f"line {line}: not JSON: the list is never closed")
 
 
-def records_in(document: dict[str, Any]) -> list[Any]:
+def records_in(document: dict[str, Any], is_data: Callable[[Any], bool] = bool) -> list[Any]:
     """Return the array of records that a JSON object holds, if any, or raise a ValueError if it holds other data too.
 
     >>> records_in({"page": {"size": 9}, "data": {"events": [{"a": 1}], "errors": []}})
     [{'a': 1}]
     """
-    parts = {path: part for path, part in _parts(document) if part}
+    parts = {path: part for path, part in _parts(document) if part and is_data(part)}
     arrays = [path for path, part in parts.items() if all(isinstance(one, dict | list | tuple) for one in part)]
     if arrays and len(parts) > 1:
         raise ValueError(

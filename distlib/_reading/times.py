@@ -315,16 +315,31 @@ def require_one_scale(cells: Cells, times: Sequence[Time]) -> None:
 # ---- Durations ----
 
 
-def read_duration(text: str, unit_seconds: float | None) -> Decimal:
+@lru_cache(maxsize=256)
+def _layout(heading: str) -> list[float]:
+    """Return the seconds in each unit that a heading such as dd:hh:mm or days:hours names, from the largest down."""
+    in_english = re.sub(r"(?i)\b\w+(?=:hh?:mm?\b)", "days", heading)  # as in TT:hh:mm
+    words = (re.sub(r"^([dhms])\1+$", r"\1", word) for word in words_of(in_english))
+    return sorted({SECONDS[word] for word in words if word in SECONDS}, reverse=True)
+
+
+def read_duration(text: str, unit_seconds: float | None, heading: str = "") -> Decimal:
     """Return the seconds in 1h 30m, 1h30, PT1H30M, 1:30:00 or 2-01:30:00, or else in 90 or 1:30 of the given unit.
+
+    A `heading` such as dd:hh:mm gives the unit of each field between the colons.
 
     >>> read_duration("1 hour and 5 mins", None), read_duration("1,5", 60)
     (Decimal('3900.0'), Decimal('90.0'))
     """
-    if clock := _CLOCK_DURATION.fullmatch(text):
+    fields, layout = text.split(":"), _layout(heading)
+    if len(fields) == len(layout) > 1 and all(map(str.isdecimal, fields)):
+        amounts: list[tuple[str, float | None]] = [*zip(fields, layout, strict=True)]
+    elif clock := _CLOCK_DURATION.fullmatch(text):
         days, hours, minutes, seconds = map(Decimal, clock.groups("0"))
         if clock[1] or clock[4]:
             return 86400 * days + 3600 * hours + 60 * minutes + seconds
+        if unit_seconds and unit_seconds > SECONDS["hour"]:
+            raise ValueError(f"The duration {text!r} doesn't fit its unit. Put a form such as dd:hh in its heading.")
         amounts = [(str(hours + minutes / 60), unit_seconds)]
     elif _NUMBER.fullmatch(text):
         amounts = [(text, unit_seconds)]

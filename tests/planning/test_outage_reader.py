@@ -3,6 +3,7 @@
 import csv
 import json
 from itertools import repeat
+from types import SimpleNamespace
 
 import numpy as np
 import pytest
@@ -185,6 +186,9 @@ def test_rows_outside_the_period_are_counted(saved):
         ("host,date,minutes\na,2025-03-01,30\nb,2025-03-01,40", None, "may not overlap. Write each start"),
         ("host,start,hours\na,2025-03-01 09:00,4\nb,2025-03-01 10:00,1\nmail,,7", None, "Row 4.*time is missing"),
         (json.dumps({"open": {"db3": "2025-02-03"}, "past": [{"host": "db1"}]}), None, "has data in open, past"),
+        (json.dumps({"open": ["db3 2025-02-03"], "past": [{"host": "db1"}]}), None, "has data in open, past"),
+        (json.dumps({"open": ["db3", 100, 200], "past": [{"host": "db1"}]}), None, "has data in open, past"),
+        ("host,start,duration (days)\ndb1,2025-02-03 09:00,1:12", None, "Row 2.*'1:12' doesn't fit its unit"),
         (PLAIN.replace("db1", "all"), None, "several servers"),
         (PLAIN.replace("2025", "2024"), None, "Every row is outside"),
         (SLURM, MONITORS, "'Monitor' fits 0 columns.*2 'NodeName'"),
@@ -310,14 +314,49 @@ def test_a_missing_name_is_refused(hosts):
         report([{"hosts": "db1", "start": 1, "end": 2}, {"hosts": hosts, "start": 3, "end": 4}])
 
 
-def test_a_data_frame_reads_like_a_list():
-    class Frame:
-        columns = ("host", "start", "end")
+class Index(list):
+    """The labels of a data frame's rows, with the `names` of their levels."""
 
-        def to_numpy(self):
-            return np.array(ROWS, dtype=object)
 
-    assert figures(report(Frame())) == FIGURES
+def frame(columns, rows, names=None, labels=None):
+    """Return what the reader uses of a data frame. Without `labels` it has no index, as in Polars."""
+    result = SimpleNamespace(columns=columns, to_numpy=lambda: np.array(rows, dtype=object))
+    if labels:
+        result.index = Index(labels)
+        result.index.names = names
+    return result
+
+
+HOSTS, TIMES = [row[0] for row in ROWS], [[*row[1:], "shop"] for row in ROWS]
+FRAMES = {
+    "no index": frame(["host", "start", "end"], ROWS),
+    "only numbers": frame([0, 1, 2], ROWS, [None], [7, 3, 5]),
+    "hosts": frame(["start", "end", "service"], TIMES, ["host"], HOSTS),
+    "hosts in a column too": frame(["host", "start", "end"], ROWS, ["host"], HOSTS),
+    "two levels": frame(["end", "service"], [row[1:] for row in TIMES], ["host", "start"], [row[:2] for row in ROWS]),
+}
+
+
+@pytest.mark.parametrize("name", FRAMES)
+def test_a_data_frame_reads_like_a_list_whatever_its_index_holds(name):
+    assert figures(report(FRAMES[name])) == FIGURES
+
+
+def test_an_index_without_a_name_may_hold_the_servers():
+    with pytest.raises(ValueError, match="server could be in the column 'service' or 4"):
+        report(frame(["start", "end", "service"], TIMES, [None], HOSTS))
+
+
+def test_an_index_leaves_the_columns_their_numbers():
+    numbered = frame(["what", "first", "second"], ROWS, ["ticket"], ["T-1", "T-2", "T-3"])
+    assert figures(report(numbered, columns={"server": 1, "start": 2, "end": 3})) == FIGURES
+
+
+@pytest.mark.parametrize("column", ["kind down offline", "event down offline", "duration 2h 120min"])
+def test_no_other_column_is_taken_for_the_servers_of_a_list_that_names_none(column):
+    heading, first, second = column.split()
+    with pytest.raises(ValueError, match=r"'end'. If all the rows are about one server, add a column"):
+        report([(heading, "start", "end"), (first, 1, 3), (second, 2, 4)])
 
 
 INTERVALS = (
@@ -353,6 +392,7 @@ RECORDS = [dict(zip(("host", "start", "end"), line.split(","), strict=True)) for
         json.dumps(RECORDS, indent=2),
         "\n".join(map(json.dumps, RECORDS)),
         json.dumps({"page": {"name": "Shop"}, "errors": [], "data": {"incidents": RECORDS}}),
+        json.dumps({"machines": ["db1", "10.0.11.12:80", "Web Server 2"], "incidents": RECORDS}),
         json.dumps([[*record.values()] for record in RECORDS]),
         json.dumps(
             [

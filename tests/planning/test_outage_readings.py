@@ -1,6 +1,7 @@
 """A list is read in silence if its plausible readings agree, and otherwise refused with a setting for each."""
 
 from ast import literal_eval
+from datetime import date
 
 import pytest
 
@@ -89,6 +90,14 @@ CLEAR = {
         110,
     ),
     "hours followed by minutes": ("host,start,how long; a,@10,1h30; b,@10,2h", 90),
+    "days, hours and minutes": ("host,start,duration (dd:hh:mm); a,@10,01:02:30; b,@10,02:00:00", 1590),
+    "days in another language": ("host,start,Dauer (TT:HH:MM); a,@10,01:02:30; b,@10,02:00:00", 1590),
+    "days and hours": ("host,start,downtime (days:hours); a,@10,1:02; b,@10,2:00", 1560),
+    "days down to seconds": ("host,start,duration d:hh:mm:ss; a,@10,1:02:30:00; b,@10,2:00:00:00", 1590),
+    "no whole days": ("host,start,days,hours; a,@10,0,2; b,@10,0,3", 120),
+    "one length in two units": ("host,start,days,hours; a,@10,1,24; b,@10,2,48", 1440),
+    "a fraction of days": ("host,start,days,hours; a,@10,0.1,2; b,@10,0.2,5", 120),
+    "another time in minutes": ("host,start,hours,response (min); a,@10,2,5; b,@10,3,9", 120),
     "a German unit": ("Rechner,Beginn,Dauer (Std.); a,@10,2; b,@10,3", 120),
     "Chinese dates and units": ("服务器,开始时间,时长(分钟); a,2025年2月3日 9:00,30; b,2025年2月3日 09:10,40", 20),
     "Japanese headings": ("ホスト名,発生日時,復旧日時,原因; a,@10,@14,x; b,@11,@12,y", 60),
@@ -114,6 +123,7 @@ CLEAR = {
     "a zone in the headings": ("host,start (PST),end (PST); a,@01,@09; b,@13Z,@15Z", 120),
     "an outage that lasts its only day": ("a,2025-06-01,2025-06-01; b,2025-06-01,2025-06-01", 1440),
     "a total in any language": ("host,start,hours; a,@10,4; b,@11,1; Yhteensä,,5", 60),
+    "a total of hours and minutes": ("host,start,duration (hh:mm); a,@10,4:00; b,@11,1:00; Summe,,5:00", 60),
     "truncated durations": (
         "time,host,event,minutes; @10:00:00,a,Down,0; @10:00:50,a,Up,9; @10:00:00,b,Down,0; @10:00:50,b,Up,9",
         1,
@@ -127,6 +137,9 @@ CLEAR = {
     "hosts of one kind": ("db1 db2,1,3; db2/db3,5,6", 180),
     "hosts that also fail alone": ("web1 db1,1,3; db1,5,6; web1,7,8", 120),
     "a name with spaces": ("Web Server 2,1,3; Orders DB,5,6", 0),
+    "a name with a suffix": ("db1,1,3; db1-replica,2,4; db1_standby,5,6", 60),
+    "a name with a prefix or a number": ("db1,1,3; old-db1,2,4; db1-replica2,5,6", 60),
+    "a word with a suffix": ("shop,1,3; shop-replica,2,4; db1,5,6", 60),
     "a doubt outside the period": ("db1 web2,2024-03-01,2024-03-02; db1,@10,@12", 0),
 }
 
@@ -147,6 +160,13 @@ DOUBTFUL = {
     "a shorter duration": ("host,start,closed,minutes; a,@10,@20,60; b,@10,@20,90", "Row 2: the duration", [600, 60]),
     "no unit": ("host,start,duration; a,@10,60; b,@10,120", "Row 2: The duration '60' has no unit", [1, 60, 3600]),
     "hours or minutes": ("host,start,duration; a,@10,2:00; b,@10,3:00", "no unit", [120, 2]),
+    "a length in parts": ("host,start,days,hours; a,@10,1,2; b,@10,2,3", "sum of the columns", [1560, 120]),
+    "minutes beside hours": ("host,start,hours,min; a,@10,1,30; b,@10,2,", "sum of the columns", [90, 60]),
+    "days beside a clock": ("host,start,duration,days; a,@10,2:00:00,1; b,@10,3:00:00,1", "sum of", [1560, 120]),
+    "parts with short headings": ("host,start,d,h; a,@10,1,2; b,@10,2,1", "No heading", [1560, 1440, 60]),
+    "days before hours": ("host,start,total days,hours; a,@10,1,2; b,@10,2,3", "sum of", [1560, 120]),
+    "one heading for two columns": ("host,start,duration,; a,@10,1d,2h; b,@10,2d,3h", "sum of", [1560, 1440]),
+    "a column without a heading": (",service,start,end; ash,shop,@10,@14; elm,shop,@11,@12", "server could", [0, 60]),
     "an unknown server": ("what,start,end,where; a,@10,@14,x; b,@11,@12,x", "The server could be", [60, 0]),
     "the order of dates": (
         "a,1/2/2025 9:00,2/2/2025 9:00; b,1/2/2025 9:00,2/2/2025 9:00",
@@ -213,6 +233,7 @@ DOUBTFUL = {
     "UTC beside no zone": ("a,@10,@14; b,@11Z,@12Z", "without a zone", [60, 60]),
     "a phrase among words": ("db1,1,3; db2,5,6; Every database,1,3", "List several with commas", [120]),
     "a name within a name": ("db1,5,6; db2,7,8; db1和db2,1,3", "List several with commas", [0]),
+    "two names with a hyphen": ("db1,5,6; web2,7,8; web1-db1,1,3", "List several with commas", [0]),
     "two ports": ("db1:9100,1,5; DB1:9187,1,5", "Row 2: 'db1:9100' and 'db1:9187' may be one host", [240, 0]),
     "a domain": ("db1,1,5; db1.example.org,1,5", "one host", [240, 0]),
     "a leading zero": ("db-01,1,5; db1,1,5", "one host", [240, 0]),
@@ -228,6 +249,34 @@ DOUBTFUL = {
 @pytest.mark.parametrize(("text", "cause", "minutes"), DOUBTFUL.values(), ids=DOUBTFUL)
 def test_a_doubt_that_changes_the_result_is_refused_with_a_setting_for_each_reading(text, cause, minutes):
     assert offered(table(text), cause) == minutes
+
+
+@pytest.mark.parametrize("start", ["2025-12-31 10:00", "2025-12-30 23:00"])
+@pytest.mark.parametrize("last", ["2025-12-31", date(2025, 12, 31), "31 Dec 2025"])
+def test_an_outage_on_the_date_that_ends_the_period_is_asked_about(start, last):
+    rows = table(f"a,@10,@11; a,{start},2025-12-31 12:00; b,2025-12-31 11:00,2025-12-31 13:00")
+    assert offered(rows, "Row 2 has an outage on", period=("2025-01-01", last)) == [0, 60]
+
+
+def test_the_last_day_is_not_included_just_because_it_has_the_only_outages():
+    rows = table("a,2025-12-31 10:00,2025-12-31 12:00; b,2025-12-31 11:00,2025-12-31 13:00")
+    assert offered(rows, "Row 1 has an outage on", period=("2025-01-01", "2025-12-31")) == [60]
+
+
+@pytest.mark.parametrize(("last", "end"), [("2025-03-02", ""), ("2025-03-02", "2025-03-02 00:00")])
+def test_an_outage_without_a_time_on_the_last_day_leaves_no_doubt(last, end):
+    rows = table(f"host,start,end,state; a,@10,{end},down; b,@11,{end},down")
+    assert report(rows, ("2025-03-01", last)) == report(rows, ("2025-03-01", f"{last} 00:00"))
+
+
+def test_an_outage_over_new_year_leaves_no_doubt_about_a_period_of_whole_months():
+    rows = [(name, "2025-12-31 23:00", "2026-01-01 05:00") for name in "ab"]
+    assert report(rows, ("2025-01-01", "2026-01-01"))["minutes"] == 60
+
+
+def test_a_description_is_not_read_as_a_state():
+    rows = table("host,start,end,description; a,@10,@14,High CPU; b,@11,@12,Backup OK")
+    assert report(rows, YEAR)["minutes"] == 60
 
 
 def test_independent_doubts_are_reported_together_and_each_is_asked_once():

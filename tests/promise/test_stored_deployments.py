@@ -21,6 +21,9 @@ BY_HAND = {
     "b14ec444": (REPLAYED, 120),
     "efbe7faf": (REPLAYED, 60),
     "c733c969": (REPLAYED, 180),
+    "66393a44_windows_1252": (REPLAYED, 120),
+    "66393a44_replica": (REPLAYED, 180),
+    "66393a44_fleet": (REPLAYED, 240),
     "3fc96c53": (MEDIAN, 1 + 2 + 30),
 }
 IN_DOUBT = {"0ec33768"}  # Its downtime rested on the guess that a leader which saves first isn't PostgreSQL's.

@@ -4,10 +4,11 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Mapping
+from contextlib import suppress
 from typing import Any, TypeAlias
 
 from distlib._reading.doubts import Doubt, Settings
-from distlib._reading.times import TIME_OF_DAY, has_no_value, is_date, unit_in
+from distlib._reading.times import TIME_OF_DAY, has_no_value, is_date, read_duration, unit_in
 from distlib._time_units import SECONDS
 from distlib.planning._files import shortened, suggestion
 from distlib.planning._outages import headings, states
@@ -193,9 +194,13 @@ class _Finder:
         if len(found) == 1 and not is_guess:
             return found[0]
         names = " or ".join(repr(self._heading(each).strip() or each[-1] + 1) for each in found)
-        cause = f"No heading says which column is the {role}. {_listed(self.table)} {_NUMBERING}"
+        cause = f"No heading says which column is the {role}. {_listed(self.table)}"
+        if found or role != "server" or not any(self.table.header):
+            cause += f" {_NUMBERING}"
         if found and any(self.table.header):
             cause = f"The {role} could be in the column {names}." + f" {_UTF_8}" * (not names.isascii())
+        if role == "server" and is_guess:
+            cause += " If all the rows are about one server, add a column 'server' with its name."
         raise Doubt(cause, [naming(self.table, **{role: each}) for each in found], "guess" if is_guess else "usual")
 
     def times(self) -> Roles:
@@ -214,7 +219,7 @@ class _Finder:
         lengths = [named["duration"]] if "duration" in named else durations(self.table, free)
         starts = [each for each in starts if each not in lengths]
         if ends and lengths and not starts:  # The time may also be that of a restart that began the outage.
-            length = self._one("duration", lengths)
+            length = self._length(lengths, ends[0])
             if "end" in named or not fits(headings.END[-1], others[ends[0]]):
                 return {"end": self._one("end", ends), "duration": length}
             options = [naming(self.table, **{role: ends[0]}, duration=length) for role in ("end", "start")]
@@ -222,13 +227,43 @@ class _Finder:
 
         start = self._start(starts, [each for each in others if each not in (*ends, *lengths)], bool(lengths))
         if "duration" in named or (lengths and not ends):
-            return {"start": start, "duration": self._one("duration", lengths)}
+            return {"start": start, "duration": self._length(lengths, start)}
         if ends:
             return {"start": start, "end": self._one("end", ends)}
         rest = [each for each in others if each != start]
         if not rest or ("start" not in named and states.marking_events(self.table, self.free)):
             return {"time": start, "state": named.get("state") or self._state(start)}
         return {"start": start, "end": self._one("end", rest[-1:] if self.is_plain else rest, not self.is_plain)}
+
+    def _length(self, found: list[Columns], time: Columns) -> Columns:
+        """Return the duration, or raise a doubt if it may be the sum of several columns."""
+        if "duration" not in self.named and (parts := self._parts([each[0] for each in found], time)):
+            cause = f"The duration could be the sum of the columns {[self.table.header[c] for c in parts]}."
+            raise Doubt(cause, [naming(self.table, duration=each) for each in (parts, *found)])
+        return self._one("duration", found)
+
+    def _parts(self, lengths: list[int], time: Columns) -> Columns:
+        """Return the columns, such as days and hours, that may add up to the duration, from the largest unit down."""
+        header = self.table.header
+        units = [unit_in(heading) or 0 for heading in header]
+
+        def may_belong(column: int, length: int) -> bool:
+            if 0 < units[column] <= SECONDS["day"] and core(header[column]) in ("", core(header[length])):
+                return True
+            left, right = sorted((column, length))
+            is_continued = not header[column] or units[left] > units[right] > 0  # A heading can span two columns.
+            return right == left + 1 and is_continued and not fits(headings.RESPONSE, header[column])
+
+        amounts = [c for c in self.free if c not in time and self._mostly(c, _AMOUNT.fullmatch)]
+        others = [c for c in amounts if any(may_belong(c, length) for length in lengths)]
+        parts = sorted({*lengths, *others}, key=lambda c: (-units[c], c))
+        if len(parts) < 2 or any(re.search(r"\d[.,]\d", cell) for cell in self.cells[parts[0]]):
+            return ()  # 1.5 hours leave no minutes over.
+        with suppress(ValueError, Doubt):  # The columns may give the same length, each rounded in its own unit.
+            rows = ([read_duration(row.cells[c] or "0", units[c] or None) for c in parts] for row in self.table.sample)
+            if all(max(seconds) - min(seconds) < 60 + max(seconds) / 30 for seconds in rows):
+                return ()
+        return tuple(parts)
 
     def _start(self, starts: list[Columns], others: list[Columns], has_lengths: bool) -> Columns:
         """Return the start. Unless its heading is plainly the outage's, it may be that of some work on the outage."""
@@ -246,7 +281,9 @@ class _Finder:
         found = found or [c for c in free if fits(headings.STATE, self.table.header[c]) and len({*self.cells[c]}) != 1]
         if found:
             return self._one("state", [(column,) for column in found])
-        options = [naming(self.table, start=time, duration=(c,)) for c in free if self._mostly(c, _AMOUNT.fullmatch)]
+        amounts = [c for c in free if self._mostly(c, _AMOUNT.fullmatch)]
+        parts = self._parts([c for c in amounts if unit_in(self.table.header[c]) or ":" in self.cells[c][0]], time)
+        options = [naming(self.table, start=time, duration=each) for each in (parts, *zip(amounts)) if each]
         options += [naming(self.table, start=time, end=(c,)) for c in free if self._mostly(c, TIME_OF_DAY.fullmatch)]
         if "time" in self.named or not options:
             free = [c for c in free if not best(headings.SERVER, {c: self.table.header[c]})]
@@ -262,12 +299,14 @@ class _Finder:
             (c,): self.table.header[c]
             for c in self.free
             if c not in used and not any(c in each for each in self.candidates if self.cells[c])
+            if not self._mostly(c, lambda cell: states.says_down(cell) is not None)
         }
         if found := best(headings.SERVER, free):
             if len(found) > 1:
                 options = [naming(self.table, server=each) for each in (*found, sum(found, ()))]
                 raise Doubt(f"The server could be in any of the columns {[free[each] for each in found]}.", options)
             return found[0]
+        free = {each: free[each] for each in free if not durations(self.table, each)}
         if self.is_plain and len(free) == 1 and not fits(f"{headings.NO_SERVER}|{headings.REASON}", *free.values()):
             return next(iter(free))
         short = [each for each in free if self._mostly(each[0], lambda cell: len(cell) < 60)]
@@ -277,6 +316,7 @@ class _Finder:
         # A service may consist of several servers, which only a description names.
         mentions = [each for each in short if each not in things and self._mostly(each[0], _MENTION.search)]
         mentions *= not {*things} & {*hosts}
-        found = [*dict.fromkeys([*things, *hosts, *mentions] if things else hosts + texts)]
+        unheaded = [each for each in texts if not free[each] and not self._mostly(each[0], str.isdecimal)]
+        found = [*dict.fromkeys([*things, *hosts, *mentions, *unheaded] if things else hosts + texts)]
         recurs = len(hosts) == len(texts) == 1 and max(self.table.counts(*hosts[0]).values()) > 1  # Tickets don't.
         return self._one("server", found, is_guess=not (things or recurs))

@@ -37,9 +37,10 @@ VERDICT = f"{STATE}|(.* )?(severity|level|outcome|result)$"
 FLAG = "(is |probe )?(?:(up|online|available|healthy|reachable|ready|success)|down|offline|outage)$"
 FAULT = r".*\b(check|service|alert|alertname|alarm|trigger|problem|incident|fault|sensor|id|key|fingerprint)\b"
 ZONES = "(time ?zone|tz|utc offset)$"
+RESPONSE = r".*\b(ack|respon|detect|engage)"
 DURATION = [
     "duration$",
-    r"(?!.*\b(ack|respon|detect|engage))(.*(duration|dauer|durée|duración|时长|down ?time|\bto re(solve|pair|cover))|"
+    rf"(?!{RESPONSE})(.*(duration|dauer|durée|duración|时长|down ?time|\bto re(solve|pair|cover))|"
     r"(outage )?(length|elapsed|ttr|how long)|(outage |down )?(seconds|minutes|mins|hours)( down)?$)",
 ]
 

@@ -14,6 +14,7 @@ from typing import Any, NamedTuple
 from distlib._reading import times
 from distlib._reading.doubts import Choices, Doubt, Settings, Unsettled, settle
 from distlib._reading.times import Calendar, Moment, has_no_value, in_hours, is_date, unit_in
+from distlib._time_units import SECONDS
 from distlib.planning._outages import headings, names, states
 from distlib.planning._outages.columns import Columns, checked_settings, choose_columns, durations, naming
 from distlib.planning._outages.events import Event, Outage, pair_events
@@ -107,8 +108,8 @@ class _Reading:
         self.zones = self._zones_in_headings()
         self.offsets: dict[str, int] = {}  # the first row with each zone, or with none
         self.days: dict[bool, Row] = {}  # the first row whose first time has a time of day, and the first without
-        self.duration_hours = cache(lambda text, unit: float(times.read_duration(text, unit and unit * 3600)) / 3600)
-        self.duration_unit_hours = self._unit_hours(settings.get("unit"), roles.get("duration", ()))
+        self.duration_seconds = cache(times.read_duration)
+        self.duration_parts = self._duration_parts()
         self.servers = names.Servers(table, roles["server"], settings)
         self.skipped: Counter[str] = Counter()
 
@@ -116,6 +117,17 @@ class _Reading:
         text = str(given or [self.table.header[column] for column in columns])
         seconds = unit_in(re.sub("(?i)mm:ss", "min", re.sub("(?i)hh:mm", "h", text)))
         return seconds and seconds / 3600
+
+    def _duration_parts(self) -> list[tuple[Columns, float | None]]:
+        """Return the columns of each part of the duration, with its unit. A column of units is no part of its own."""
+        columns, given = self.roles.get("duration", ()), self.settings.get("unit")
+        if len(columns) < 2 or any(cell.lower() in SECONDS for cell in self.table.counts(columns[-1])):
+            return [(columns, self._unit_hours(given, columns))] if columns else []
+        return [((c,), self._unit_hours(None, (c,)) or self._unit_hours(given, ())) for c in columns]
+
+    def _duration_hours(self, row: Row, columns: Columns, unit_hours: float | None) -> float:
+        heading = self.table.header[columns[0]]
+        return float(self.duration_seconds(_text(row, columns), unit_hours and unit_hours * 3600, heading)) / 3600
 
     def _zones_in_headings(self) -> dict[str, str]:
         """Return the zone that the heading of each time names. Whatever else it says must be understood."""
@@ -149,6 +161,7 @@ class _Reading:
             self._require_matching_durations(found)
             self._require_times_of_day(found)
             forgotten = self._forgotten_ends(found)
+        self._require_end_of_period(found)
         skipped = {*map(id, forgotten)}
         outages = [each for each in found if self.first <= each.end_hours and each.start_hours <= self.last]
         outside = {each.row.number for each in found if each.end_hours < self.first or self.last < each.start_hours}
@@ -227,16 +240,16 @@ class _Reading:
         """Return a row's start and end, in hours."""
         roles = self.roles
         first = self._time(row, "start" if "start" in roles else "end")
-        hours, second = in_hours(first), _text(row, roles.get("duration") or roles["end"])
+        hours, second = in_hours(first), _text(row, roles["end"]) if "end" in roles else ""
         if isinstance(first, Moment) and self.first <= hours:
             self.days.setdefault(first.has_clock, row)
-        if has_no_value(second) or (second == "0" and self.has_dates and "duration" not in roles):
-            if "start" not in roles:
-                raise ValueError("It has an end, but no duration. Fill it in.")
-            return hours, math.inf
-        if "duration" in roles:
-            length = self.duration_hours(second, self.duration_unit_hours)
+        if parts := [part for part in self.duration_parts if not has_no_value(_text(row, part[0]))]:
+            length = sum(self._duration_hours(row, *part) for part in parts)
             return (hours, hours + length) if "start" in roles else (hours - length, hours)
+        if "start" not in roles:
+            raise ValueError("It has an end, but no duration. Fill it in.")
+        if has_no_value(second) or (second == "0" and self.has_dates):
+            return hours, math.inf
         start = first if isinstance(first, Moment) and times.TIME_OF_DAY.fullmatch(second) else None
         end = self._time(row, "end", start)
         if isinstance(end, Moment) and not end.has_clock:
@@ -265,6 +278,21 @@ class _Reading:
                 [{"zone": [zone]} for zone in ("UTC", *offsets[:3])],
                 "guess",
             )
+
+    def _require_end_of_period(self, outages: list[Outage]) -> None:
+        """Raise a doubt if the period ends with a bare date, which the user may have meant to include."""
+        first, last = self.settings["period"]
+        if not self.has_dates or getattr(self.calendar.read(str(last).strip()), "has_clock", True):
+            return
+        day = _EPOCH + timedelta(hours=self.last)
+        for row, _, start, end in outages:
+            runs_into_day = start < self.last < end < math.inf and day.day > 1  # A period of months ends on a 1st.
+            if runs_into_day or self.last <= start < self.last + 24:
+                raise Doubt(
+                    f"Row {row.number} has an outage on {last}, but the period ends as that day begins. "
+                    "To include the day, end the period at the following midnight.",
+                    [{"period": [first, f"{each:%Y-%m-%d} 00:00"]} for each in (day, day + timedelta(days=1))],
+                )
 
     def _require_known_times(self) -> None:
         """Raise a doubt if an unused column has times, and a heading that doesn't say what they are."""
@@ -347,7 +375,7 @@ class _Reading:
             unit_hours = self._unit_hours(None, columns)
             for row, _, start, end in outages:
                 try:
-                    length = self.duration_hours(_text(row, columns), unit_hours)
+                    length = self._duration_hours(row, columns, unit_hours)
                 except (ValueError, Doubt):
                     continue
                 if max(_ROUNDING_HOURS, unit_hours or 0) + length / 10 < abs(end - start - length) < math.inf:

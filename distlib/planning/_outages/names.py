@@ -211,6 +211,8 @@ def _other_splits(cells: Collection[str]) -> Iterator[tuple[str, str, bool]]:
     are_phrases = 2 * sum(len(parts) > 1 for parts in words.values()) > len(listed)
     unnumbered = [name for name in listed if not re.search(r"\d", name) and not is_host(name)]
     prefixes = {name.rstrip("0123456789") for name in listed}
+    bases = {name.partition("-")[0] for name in listed if "-" in name}
+    odd_one = {*unnumbered} - bases if len(unnumbered) == 1 and len(listed) > 2 else set()
     for cell, names in lists.items():
         if len(_items(cell, "whole")) > 1:  # A list of quoted names leaves no doubt.
             continue
@@ -220,14 +222,17 @@ def _other_splits(cells: Collection[str]) -> Iterator[tuple[str, str, bool]]:
         for name in listed.intersection(names):
             parts = [part for part in words[name] if part not in _CONJUNCTIONS]
             pieces = {*re.findall(r"[a-z\d.:-]+", name), *re.split(r"[-_]", name)} - {name, name.partition(" (")[0]}
-            holds_others = pieces & listed or sum(map(is_host, pieces)) > 1 + name.count("-")
+            labels = {*re.split(r"[-_]", name)}  # One other name among them is usual, as in db1-replica.
+            peers = [label for label in labels if label in listed or (is_host(label) and _stem(label) in known)]
+            others = pieces & listed if len(peers) > 1 else (pieces - labels) & listed
+            holds_others = others or sum(map(is_host, pieces)) > 1 + name.count("-")
             if (found := _RANGE.fullmatch(name)) and (found[3] or found[1] in prefixes):
                 yield "ranges", cell, False
             elif len(parts) > 1 and (all(map(is_host, parts)) or {*parts} <= listed or parts != words[name]):
                 split = "spaces" if " " in _SLASH.sub("", name) else "slashes" if _SLASH.search(name) else "commas"
                 is_plain = all(map(is_host, parts)) and ({*parts} <= listed or len({*map(_stem, parts)}) == 1)
                 yield split, cell, is_plain and split != "commas"
-            elif holds_others or (len(parts) > 1 and not are_phrases) or (unnumbered == [name] and len(listed) > 2):
+            elif holds_others or (len(parts) > 1 and not are_phrases) or name in odd_one:
                 yield "commas", cell, False
 
 

@@ -107,10 +107,11 @@ def replay_outages(
     outages : path, data frame or iterable
         A CSV or JSON file, or rows as lists or dictionaries. A row gives one or more servers, a start, and either an
         end or a duration, which is empty if the outage is ongoing. A log may instead have one row for each failure and
-        each recovery. The limits are 1,000,000 rows and 200 MB.
+        each recovery. Descriptions aren't interpreted, so every row is an outage unless a column of states says
+        otherwise. A data frame's index counts as further columns. The limits are 1,000,000 rows and 200 MB.
     period : pair of times
         When the records begin and end. A time is a date, which is in UTC unless it has a zone, a Unix time, or a
-        number of hours.
+        number of hours. The end is excluded, so the year 2025 ends with "2026-01-01".
     servers : int
         The size of the fleet, including servers that never failed.
     replicas : int

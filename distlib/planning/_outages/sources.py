@@ -10,11 +10,12 @@ from collections.abc import Iterable, Iterator, Mapping
 from contextlib import suppress
 from functools import cache
 from itertools import chain, islice, pairwise
+from numbers import Integral
 from pathlib import Path
 from typing import Any, NamedTuple
 
 from distlib._reading.records import csv_rows, find_delimiter, json_records, records_in
-from distlib._reading.times import has_no_value, is_date, read_duration
+from distlib._reading.times import TIME_OF_DAY, has_no_value, is_date, read_duration
 from distlib.planning._files import read_text, shortened
 
 MAX_ROWS = 1_000_000
@@ -75,10 +76,24 @@ def read_table(source: Any) -> Table:
         return _from_items(_json_items(text)) if re.match(r'\s*(\{\s*["}]|\[\s*[][{])', text) else _from_csv(text)
     if isinstance(source, Mapping) or not (isinstance(source, Iterable) or hasattr(source, "columns")):
         raise TypeError(f"`outages` must be a file's name, a data frame or a list of rows, got {type(source).__name__}")
-    items = _limited(chain([source.columns], source.to_numpy()) if hasattr(source, "columns") else source)
+    items = _limited(_frame_rows(source) if hasattr(source, "columns") else source)
     if not items and isinstance(source, Iterator):
         raise ValueError("The iterator has no rows left. Create it again.")
     return _from_items(items)
+
+
+def _frame_rows(frame: Any) -> Iterator[list[Any]]:
+    """Yield a data frame's header and rows. Its index comes last, so that the columns keep their numbers."""
+    header, columns = [*frame.columns], [*frame.to_numpy().T]
+    names = frame.index.names if hasattr(frame, "index") else ()  # Polars has no index.
+    for level, name in enumerate(names):
+        labels = [label[level] for label in frame.index] if len(names) > 1 else frame.index
+        are_row_numbers = name is None and all(isinstance(label, Integral) for label in labels)
+        if not are_row_numbers and name not in [*frame.columns]:
+            header.append(name)
+            columns.append(labels)
+    yield [None if isinstance(name, Integral) else name for name in header]
+    yield from map(list, zip(*columns, strict=True))
 
 
 def _limited(items: Iterable[Any]) -> list[Any]:
@@ -91,7 +106,16 @@ def _limited(items: Iterable[Any]) -> list[Any]:
 def _json_items(text: str) -> list[Any]:
     """Return the rows of a JSON array, of an object that contains one, or of a file with one value on each line."""
     values = _limited(value for _, value in json_records(text) if value != [])
-    return _limited(records_in(values[0])) or values if len(values) == 1 and text.lstrip().startswith("{") else values
+    is_document = len(values) == 1 and text.lstrip().startswith("{")
+    return _limited(records_in(values[0], _may_hold_outages)) or values if is_document else values
+
+
+def _may_hold_outages(part: Any) -> bool:
+    """Return whether a part of a JSON document is anything but a list of short names, which has no times."""
+    if not isinstance(part, list) or not all(isinstance(item, str) and item.count(" ") < 3 for item in part):
+        return True
+    words = chain(part, *(re.split("[ ,;|@=]", item) for item in part))
+    return any(is_date(word) or TIME_OF_DAY.fullmatch(word) for word in words)
 
 
 def _from_items(items: list[Any]) -> Table:
