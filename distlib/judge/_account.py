@@ -5,10 +5,11 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Sequence
 
-from distlib.judge.history import UNSEEN, Operation
+from distlib.judge.history import Operation
 from distlib.judge.reading.columns import Events
 from distlib.judge.reading.operations import Record
 from distlib.judge.reading.words import READS
+from distlib.judge.returns import is_checked
 from distlib.node import Outcome
 
 LONGEST_VALUE = 40
@@ -20,7 +21,7 @@ def of_operations(records: Sequence[Record], operations: Sequence[Operation]) ->
     checked = dropped = 0
     for record, operation in zip(records, operations, strict=True):
         is_read = record.f in READS
-        if operation.result is not UNSEEN and (is_read or operation.result is not None):
+        if is_checked(operation):
             checked += 1
         elif record.got not in (None, record.asked):
             dropped += 1

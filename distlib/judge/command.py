@@ -14,7 +14,7 @@ from typing import Any, Final, TextIO
 from distlib._console import is_closed_pipe, tolerate_any_encoding
 from distlib.judge.objects import ANYTHING
 from distlib.judge.pipeline import OPTIONS, judge
-from distlib.judge.reading.names import SYNONYMS
+from distlib.judge.reading.names import FIELDS
 from distlib.judge.reading.values import DECODER
 
 LOGGER: Final = logging.getLogger("distlib.judge")
@@ -76,7 +76,7 @@ def _parser() -> argparse.ArgumentParser:
     parser.add_argument("--keyed", choices=["yes", "no"], help="whether each value is a pair [key value]")
     parser.add_argument(
         "--column", type=_pair, action="append", default=[], metavar="FIELD=NAME",
-        help=f"the file's name for a field, or a path such as Input.Op; FIELD is one of {', '.join(SYNONYMS)}",
+        help=f"the file's name for a field, or a path such as Input.Op; FIELD is one of {', '.join(FIELDS)}",
     )  # fmt: skip
     parser.add_argument("--ignore", action="append", default=[], metavar="NAME", help="a column that plays no part")
     parser.add_argument(

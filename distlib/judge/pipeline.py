@@ -13,7 +13,7 @@ from distlib.judge.check_object import UNSTATED, check_object
 from distlib.judge.objects import ANYTHING
 from distlib.judge.reading import parse
 from distlib.judge.reading.columns import Events, read_events
-from distlib.judge.reading.names import SYNONYMS
+from distlib.judge.reading.names import FIELDS
 from distlib.judge.reading.operations import read_operations
 from distlib.judge.reading.outcomes import OUTCOMES, decide_outcomes
 from distlib.judge.reading.spellings import unify_spellings
@@ -27,8 +27,10 @@ from distlib.judge.recognise import (
     refuse_unread_values,
     separate_keys,
 )
+from distlib.judge.replay import with_other_columns
 from distlib.judge.report import Judged
-from distlib.judge.returns import refuse_dropped_results
+from distlib.judge.returns import is_checked, refuse_dropped_results
+from distlib.node import Outcome
 
 OPTIONS: Final = {
     "kind": ((*OBJECTS, "transactions"), "the type of object that the clients used"),
@@ -37,6 +39,7 @@ OPTIONS: Final = {
     "ties": (("lines", "concurrent"), "how to order events with equal timestamps"),
     "compare": (("meaning", "spelling"), "whether 1.1 and 1.10 are the same value"),
     "midnight": (("yes", "no"), "whether times without a date pass midnight"),
+    "clock": (("exact", "rounded"), "whether times and durations are rounded to their last digit"),
     "returns": (("new", "old", "other"), "which value or total an update returns"),
 }
 """The options that have a fixed set of values, each with those values and its help."""
@@ -55,6 +58,7 @@ def judge(
     ties: str | None = None,
     compare: str | None = None,
     midnight: str | None = None,
+    clock: str | None = None,
     returns: str | None = None,
     initial: Any = UNSTATED,
     budget: int = 200_000,
@@ -89,6 +93,8 @@ def judge(
         Whether keys and values such as 1.1 and 1.10 are the same (``"meaning"``) or differ (``"spelling"``).
     midnight : str or None
         Whether times without a date pass midnight: ``"yes"`` or ``"no"``.
+    clock : str or None
+        Whether times and durations are ``"exact"``, as in a simulation, or ``"rounded"`` to their last digit.
     returns : str or None
         Whether an update returns the ``"new"`` value or total, the ``"old"`` one, or some ``"other"`` number. With
         ``"old"``, a delete may return whether there was a value.
@@ -126,11 +132,11 @@ def judge(
     'not linearizable'
     """
     named = {"kind": kind, "nil": nil, "failed_cas": failed_cas, "ties": ties, "compare": compare}
-    named |= {"midnight": midnight, "returns": returns}
+    named |= {"midnight": midnight, "clock": clock, "returns": returns}
     columns, meanings = columns or {}, meanings or {}
     for name, value in named.items():
         _require(f"`{name}`", [value] if value else [], OPTIONS[name][0])
-    _require("a key of `columns`", columns, SYNONYMS)
+    _require("a key of `columns`", columns, FIELDS)
     _require("a value of `meanings`", meanings.values(), MEANINGS)
     options: dict[Hashable, Any] = {("meaning", word(spelling)): meaning for spelling, meaning in meanings.items()}
     options |= {name: value for name, value in (*named.items(), ("keyed", keyed)) if value is not None}
@@ -151,11 +157,18 @@ def judge(
 
     most_readings = min(100, max(8, LETTERS_TO_TRY // (len(text) + 1)))
     try:
-        return settle(lambda choices: _strictly_and_leniently(check, choices, most_readings), options, most_readings)
+        judged = settle(lambda choices: _strictly_and_leniently(check, choices, most_readings), options, most_readings)
     except Unsettled as error:
         raise ValueError(
             "\n  ".join(["the verdict depends on how the file is read:", *str(error).split("\n")])
         ) from None
+    # Inside `check`, this error would rule out a plausible reading, and leave another's verdict unquestioned.
+    if judged.exit_status == 0 and not judged._has_results:
+        unused = f"\nunused columns: {names}" if (names := judged._account["other columns"]) else ""
+        raise ValueError(
+            f"no read succeeded, so there is nothing to check. Record some reads with their results{unused}"
+        )
+    return judged
 
 
 def _strictly_and_leniently(
@@ -200,16 +213,20 @@ def _check(events: Events, initial: Any, budget: int, choices: Choices) -> Judge
         # Imported here because it needs networkx, which isn't available in the browser.
         from distlib.judge.check_transactions import check_transactions
 
-        isolation, start = check_transactions([*map(as_transaction, records)], initial, choices)
+        transactions = [*map(as_transaction, records)]
+        isolation, start = check_transactions(transactions, initial, choices)
         account = _account.of_outcomes(records) | {"initial state": start}
-        return Judged(
-            f"{about}, each a transaction.", isolation, account | _account.of_columns(events, records, has_keys=True)
-        )
+        account |= _account.of_columns(events, records, has_keys=True)
+        steps = (step for one in transactions if one.outcome is Outcome.OK for step in one.operations)
+        return Judged(f"{about}, each a transaction.", isolation, account, any(step[0] == "read" for step in steps))
 
     why_keyed = separate_keys(records, choices)
     kind = kind or find_kind(records, choices)
-    fit_arguments(records, kind)
+    fit_arguments(records, kind, events.sources)
     verdict, operations, start = check_object(records, kind, initial, budget, choices)
+    if changed := with_other_columns(records, operations, verdict, kind, events, choices):
+        records = changed
+        verdict, operations, start = check_object(records, kind, initial, budget, choices)
     if verdict.conflict:
         refuse_unread_values(records, events.sources)
     elif verdict.answer == "linearizable" and choices.strict is None and choices.given.get("returns") != "other":
@@ -217,4 +234,5 @@ def _check(events: Events, initial: Any, budget: int, choices: Choices) -> Judge
     about += f" on a {kind}" + (f" for each key ({why_keyed})" if why_keyed else "")
     about += ", with an unknown initial value." if kind == "register" and initial in (UNSTATED, ANYTHING) else "."
     account = _account.of_operations(records, operations) | {"initial state": start}
-    return Judged(about, verdict, account | _account.of_columns(events, records, has_keys=bool(why_keyed)))
+    account |= _account.of_columns(events, records, has_keys=bool(why_keyed))
+    return Judged(about, verdict, account, any(map(is_checked, operations)))

@@ -98,10 +98,11 @@ def find_kind(records: Sequence[Record], choices: Choices) -> str:
     return "register"
 
 
-def fit_arguments(records: Sequence[Record], kind: str) -> None:
+def fit_arguments(records: Sequence[Record], kind: str, sources: Mapping[str, str]) -> None:
     """Bring the operations into the model's form, or raise a ValueError for each kind of operation that doesn't fit."""
     does, problems = OBJECTS[kind]().does, dict[str, str]()
-    amounts = {record.asked for record in records if record.f == "increment" and "result" not in record.answer}
+    is_shared = "result" not in sources and "+" not in sources.get("value", "")  # by arguments and results
+    amounts = {record.asked for record in records if record.f == "increment" and is_shared}
     pieces = "".join(str(record.asked) for record in records if kind == "text" and record.f != "read")
     has_values = any("value" in one.call or one.got is not None for one in records if one.f not in ASKED_ONLY)
     for record in records:
@@ -170,7 +171,7 @@ def _misfit(record: Record, kind: str, pieces: str) -> str:
             return f"a cas must have [old new], got {asked}. If old has a column, pass --column expected=NAME"
         if got not in (None, True, False, asked) and (got != asked[1] or "result" in record.answer):
             return f"the response to a cas must be true or false, got {got}"
-    elif kind in ("counter", "text") and not isinstance(asked, str if kind == "text" else int | Decimal):
+    elif (kind == "text" and not isinstance(asked, str)) or (kind == "counter" and type(asked) not in (int, Decimal)):
         return f"{record.f} must have a {'text' if kind == 'text' else 'number'}, got {asked}"
     return ""
 

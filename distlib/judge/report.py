@@ -33,7 +33,7 @@ class Judged:
     Examples
     --------
     >>> from distlib.judge import judge
-    >>> judged = judge("0 :invoke :enqueue 1\n0 :ok :enqueue 1")
+    >>> judged = judge("0 :invoke :read nil\n0 :ok :read 0")
     >>> judged.verdict.answer, judged.exit_status
     ('linearizable', 0)
     """
@@ -41,6 +41,7 @@ class Judged:
     about: str
     verdict: Verdict | IsolationVerdict
     _account: Mapping[str, str] = field(default_factory=dict, compare=False, repr=False)  # what was understood
+    _has_results: bool = field(default=True, compare=False, repr=False)  # whether any result was checked
 
     def __str__(self) -> str:
         lines = [self.about, str(self.verdict)]

@@ -12,7 +12,7 @@ from typing import Any
 from distlib._reading.doubts import Choices
 from distlib.judge.history import UNSEEN, Operation, show
 from distlib.judge.reading.operations import Record
-from distlib.judge.reading.words import READS, word
+from distlib.judge.reading.words import ASKED_ONLY, READS, word
 from distlib.node import Outcome
 
 Changes = dict[int, Operation]
@@ -43,20 +43,23 @@ def with_returns(
     return [[changes.get(at, one) for at, one in enumerate(operations)] for changes in readings]
 
 
+def is_checked(operation: Operation) -> bool:
+    """Return whether an operation's response tells us anything about the state of its object."""
+    return operation.result is not UNSEEN and (operation.result is not None or operation.asked[0] in ASKED_ONLY)
+
+
 def refuse_dropped_results(records: Sequence[Record], operations: Sequence[Operation], kind: str) -> None:
     """Raise a ValueError if updates return anything unchecked, other than acknowledgements and revisions."""
     updates: defaultdict[str, list[Record]] = defaultdict(list)
     for record, operation in zip(records, operations, strict=True):
         if operation.outcome is Outcome.OK and operation.result is None and record.f not in READS:
             updates[word(record.call.get("f"))] += [record] * (record.got not in (None, "", record.asked))
-    is_checked = any(
-        one.result is not UNSEEN and (one.result is not None or one.asked[0] in READS) for one in operations
-    )
     for dropped in filter(None, updates.values()):
         is_constant = len({record.got for record in dropped}) == 1 and type(dropped[0].got) is int
         is_constant &= kind != "set" or len({(record.key, record.asked) for record in dropped}) == len(dropped)
-        are_revisions = kind == "register" and len({(record.key, record.got) for record in dropped}) == len(dropped)
-        if not (is_checked and (is_constant or are_revisions)):
+        stamps = {(record.key, record.got, record.asked) for record in dropped}  # An ETag recurs with its value.
+        are_revisions = kind == "register" and len({stamp[:2] for stamp in stamps}) == len(stamps)
+        if not (any(map(is_checked, operations)) and (is_constant or are_revisions)):
             raise ValueError(
                 f"line {dropped[0].answer_line}: the result {show(dropped[0].got)} can't be checked. "
                 "Write a status as a word and a total as a plain number or, if it plays no part, pass --returns other"

@@ -63,7 +63,7 @@ def test_times_in_different_units_are_converted(names, write, read):
 
 
 def test_a_pass_shows_five_operations_before_the_account():
-    lines = str(judge(history(*["write,1,"] * 30))).splitlines()
+    lines = str(judge(history(*["write,1,", "read,,1"] * 15))).splitlines()
     assert lines[7:9] == ["  … and 25 more", "how the history was read:"]
 
 

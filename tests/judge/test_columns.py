@@ -2,7 +2,7 @@
 
 import pytest
 
-from distlib.judge import judge
+from distlib.judge import ANYTHING, judge
 
 STALE = "a,write,7,0,1\na,write,8,2,3\nb,read,7,4,5\n"
 HEADER = "client,op,value,start,end\n"
@@ -16,15 +16,15 @@ def test_a_history_that_needs_no_value_but_nil_is_accepted(rows):
 @pytest.mark.parametrize(
     ("history", "columns", "ignored"),
     [
-        ("client,op,value,start,end,note\na,write,1,0,1,slow", {}, "note"),
-        ("client,op,value,start,end,\na,write,1,0,1,x", {}, "column (6)"),
-        ("client,op,value,start,end,Data\na,write,1,0,1,2", {"value": "data"}, "value"),
-        ('{"client": 0, "Input": {"Op": "put", "Value": 1, "Row": 2}, "start": 0, "end": 1}', {}, "Input.Row"),
+        ("client,op,value,start,end,note\na,read,1,0,1,slow", {}, "note"),
+        ("client,op,value,start,end,\na,read,1,0,1,x", {}, "column (6)"),
+        ("client,op,value,start,end,Data\na,read,1,0,1,2", {"value": "data"}, "value"),
+        ('{"client": 0, "Input": {"Op": "get", "Value": 1, "Row": 2}, "start": 0, "end": 1}', {}, "Input.Row"),
         ('{"client": 0, "f": "r", "Out": {"V": 0, "Ok": true}, "start": 0, "end": 1}', {"result": "Out.V"}, "Out.Ok"),
     ],
 )
 def test_a_report_names_exactly_the_columns_that_it_ignored(history, columns, ignored):
-    assert str(judge(history, columns=columns)).endswith(f"other columns: {ignored}")
+    assert str(judge(history, columns=columns, initial=ANYTHING)).endswith(f"other columns: {ignored}")
 
 
 def test_operations_above_the_header_are_not_mistaken_for_a_title():

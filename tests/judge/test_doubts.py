@@ -42,8 +42,25 @@ WRITES = "0 :invoke :write 1\n0 :ok :write 1\n0 :invoke :write 2\n0 :ok :write 2
 JOINED = "a,invoke,write,1,1\na,ok,write,1,2\nb,invoke,read,,5\nb,ok,read,1,6\nc,invoke,write,2,3\nc,ok,write,2,4"
 ACCOUNTS = spans("account,value", "write,x,1", "write,x,2", "write,y,1", "read,x,1")
 NOTES = "value,note,ticket,node,latency_ms"
+NO_NOTES = "--ignore note --ignore ticket --ignore node --ignore latency_ms"
+READ = "1 :invoke :read nil\n1 :ok :read 2\n"
+DATED = times("date,start,end", "2025-03-01,10:00,10:01", "2025-03-01,15:00,15:01", "2025-03-02,11:00,11:01")
+ETAGS = [row for n in range(8) for row in (f"put,{n % 5},etag-{'abcde'[n % 5]}", f"get,,{n % 5}")]
 
 CLEAR = {
+    "a date beside the times": (DATED, 1),
+    "an operation that passes midnight": (
+        times("date,start,end", "2025-03-01,10:00,10:01", "2025-03-01,23:59,00:01", "2025-03-02,00:00,00:02"),
+        0,
+    ),
+    "a column that follows the outcome": (
+        spans("caller,value,err", "set,go:41,1,", "set,go:41,2,", "set,go:44,3,timeout", "get,go:41,3,"),
+        0,
+    ),
+    "psql's booleans": (spans("expected,value,success", "write,,0,t", "cas,0,1,t", "cas,0,2,t"), 1),
+    "t and f as values": (results("write,t,", "write,f,", "read,,f"), 0),
+    "ETags that recur with their values": (results(*ETAGS), 0),
+    "logical times": (times("start,duration", "0,0", "1,0", "2,0"), 1),
     "a rejection is the reason": (spans("value,ok,reason", "write,1,1,", "write,2,0,denied", "read,2,1,"), 1),
     "a rejection is the error": (spans("value,ok,error", "write,1,1,", "write,2,0,denied", "read,2,1,"), 1),
     "success as 1 and 0": (spans("value,ok", "write,1,1", "write,2,0", "read,1,1"), 0),
@@ -61,10 +78,7 @@ CLEAR = {
     "codes as results": (results("write,1,200", "write,2,503", "read,1,200", "read,,500"), 0),
     "keys in object": (spans("object,value", "write,x,1", "write,y,2", "read,x,1"), 0),
     "times in t": ("process,type,f,value,t\n" + JOINED, 1),
-    "notes, on a pass": (spans(NOTES, "write,1,failover,T-1,n1,5", "write,2,slow,T-1,n2,5", "read,2,,T-2,n1,7"), 0),
-    "notes, on a failure": (spans(NOTES, "write,1,retry,T-1,n1,5", "write,2,slow,T-2,n2,5", "read,1,,T-1,n1,7"), 1),
     "a column that changes nothing": (spans("shelf,value", "write,x,1", "write,y,2", "read,y,2"), 0),
-    "two columns for the client": (spans("thread,value", "write,1,1", "read,2,2").replace("process", "client"), 1),
     "a rejected write is read": (results("write,1,ok", "write,2,rejected", "read,,2"), 1),
     "a write times out": (results("write,1,ok", "write,2,timeout", "read,,1"), 0),
     "a read times out": (results("write,1,ok", "read,,timeout", "read,,1"), 0),
@@ -83,7 +97,6 @@ CLEAR = {
     "a list of words": (spans("value", "append,a", "append,b", "read,\"['a', 'b']\""), 0),
     "midnight": (times("start,end", "23:59:50,23:59:51", "23:59:55,00:00:01", "00:00:03,00:00:04"), 1),
     "local dates": (times("start,end", *(f"1/2/2025 9:0{n} AM,1/2/2025 9:0{n}:30 AM" for n in range(3))), 1),
-    "durations": (times("start_s,latency_ms", "0,900", "1,900", "2,900"), 1),
     "durations that overlap": (times("start_s,latency_ms", "0,900", "1,1100", "2,900"), 0),
     "a cas in two columns": (spans("expected,value", "write,,1", "cas,1,2", "read,,1"), 1),
     "a first read of 0": (spans("value", "read,0", "write,1", "write,0"), 0),
@@ -108,12 +121,6 @@ CLEAR = {
     "a deleted key reads as no text": (spans("value", "put,x", "delete,", 'get,""""""'), 0),
     "a timeout is the reason": (spans("value,ok,reason", "write,1,1,", "write,2,false,timed out", "read,2,1,"), 0),
     "a timeout in a note": (spans("value,status,note", "write,1,ok,", "write,2,denied,no timeout", "read,2,ok,"), 1),
-    "JMeter": (
-        "timeStamp,elapsed,label,responseCode,threadName,success,value,Latency\n1700000000000,5,GET,404,T 1,false,,4\n"
-        "1700000000010,9,PUT,java.net.SocketTimeoutException,T 1,false,7,0\n1700000000030,5,GET,200,T 1,true,7,4",
-        0,
-    ),
-    "durations with units": (times("start,took", "1700000000,0.9s", "1700000001,900ms", "1700000002,9µs"), 1),
     "overlaps with units": (times("start,took", "1700000000,0.9s", "1700000001,1100ms", "1700000002,9µs"), 0),
     "Unix times in two units": (times("start,end", *(f"170000000{n},170000000{n}500" for n in range(3))), 1),
     "an end and a duration": (times("end,duration", "1,1", "4,1", "6,3"), 0),
@@ -130,9 +137,9 @@ CLEAR = {
     "Markdown": (lines("| %s | %s | %d | %d | 0 |", "| who | op | value | start | duration |", "|:--|-|-|-|--:|"), 1),
     "psql": (lines(" %s | %s | %d | %d | 0", " conn | op | value | start | duration", "--+--+--") + "\n(3 rows)", 1),
     "aligned columns": (lines("%s  %s   %d  %d  0", "client op value start duration"), 1),
-    "logfmt": (lines('client=%s op=%s value=%d start=10:00:0%d took=5ms msg="a b"', "level=info msg=ready"), 1),
+    "logfmt": (lines('client=%s op=%s value=%d start=10:00:0%d.000 took=5ms msg="a b"', "level=info msg=ready"), 1),
     "JSON after a prefix": (lines('INFO {"client": "%s", "op": "%s", "value": %d, "start": %d, "duration": 0}'), 1),
-    "a time in the prefix": ("\n".join(f"10:00:0{n} INFO client=a op=put value={n} took=5ms" for n in range(3)), 0),
+    "a time in the prefix": ("\n".join(f"10:00:0{n} INFO client=a op=get value=0 took=5ms" for n in range(3)), 0),
     "other messages": (lines('{"client": "%s", "op": "%s", "value": %d, "ts": %d, "took": 0}', '{"msg": "up"}'), 1),
     "a nested client": (lines('{"a": {"client.id": "%s", "op": "%s", "value": %d, "start": %d, "took": 0}}'), 1),
     "a key is missing": (spans("value,err", "put,x,OK", "get,,ErrNoKey"), 1),
@@ -153,11 +160,63 @@ CLEAR = {
         ),
         0,
     ),
-    "Knossos's analysis": (WRITES + "INFO jepsen.core - Analyzing\n0 :invoke :write 1\n0 :invoke :write 2", 0),
-    "a JSON document": ('{"history": [{"client": 1, "type": "put", "value": 1, "start": 0, "end": 1}]}', 0),
+    "Knossos's analysis": (WRITES + READ + "INFO jepsen.core - Analyzing\n0 :invoke :write 1\n0 :invoke :write 2", 0),
+    "a JSON document": ('{"history": [{"client": 1, "type": "get", "value": 0, "start": 0, "end": 1}]}', 0),
 }
 
 IN_DOUBT = {
+    "JMeter": (
+        "timeStamp,elapsed,label,responseCode,threadName,success,value,Latency\n1700000000000,5,GET,404,T 1,false,,4\n"
+        "1700000000010,9,PUT,java.net.SocketTimeoutException,T 1,false,7,0\n1700000000030,5,GET,200,T 1,true,7,4",
+        2,
+        {"--ignore Latency": 0},
+    ),
+    "notes that could be keys, on a pass": (
+        spans(NOTES, "write,1,failover,T-1,n1,5", "write,2,slow,T-1,n2,5", "read,2,,T-2,n1,7"),
+        2,
+        {"--ignore node": 2, NO_NOTES: 0},
+    ),
+    "notes that could be keys, on a failure": (
+        spans(NOTES, "write,1,retry,T-1,n1,5", "write,2,slow,T-2,n2,5", "read,1,,T-1,n1,7"),
+        2,
+        {"--ignore node": 2, NO_NOTES: 1},
+    ),
+    "two columns for the client": (
+        spans("thread,value", "write,1,1", "read,2,2").replace("process", "client"),
+        2,
+        {"--ignore thread": 1},
+    ),
+    "whole seconds": (
+        times("start_s,latency_ms", "0,900", "1,900", "2,900"),
+        2,
+        {"--clock exact": 1, "--clock rounded": 0},
+    ),
+    "durations with units": (
+        times("start,took", "1700000000,0.9s", "1700000001,900ms", "1700000002,9µs"),
+        2,
+        {"--clock exact": 1, "--clock rounded": 0},
+    ),
+    **{
+        f"a key called {name}": (
+            ACCOUNTS.replace("account", name),
+            2,
+            {f"--column key={name}": 1, f"--ignore {name}": 0},
+        )
+        for name in ("address", "index", "node", "ticket", "session")
+    },
+    "a status called http": (
+        spans("value,http", "put,1,200", "put,2,409", "get,2,200"),
+        2,
+        {"--column status=http": 1, "--ignore http": 0},
+    ),
+    "an amount, on a pass": (
+        spans("by,value", "incr,5,", "incr,2,", "get,,2"),
+        2,
+        {"--column value=by+value": 1, "--ignore by": 0},
+    ),
+    "an amount, on a failure": (spans("by,value", "incr,5,", "incr,2,", "get,,7"), 2, {"--column value=by+value": 0}),
+    "a condition": (spans("value,nx", "set,1,true", "set,2,true", "get,2,"), 3, {"--ignore nx": 0}),
+    "a date by another name": (DATED.replace("date", "Datum"), 2, {"--column date=Datum": 1, "--ignore Datum": 0}),
     "a key": (ACCOUNTS, 2, {"--column key=account": 1, "--ignore account": 0}),
     "part of a key": (
         spans("bucket,key,value", "write,p,x,1", "write,q,x,2", "read,p,x,1"),
@@ -177,18 +236,18 @@ IN_DOUBT = {
     ),
     "a write returns false": (results("put,1,true", "put,2,false", "get,,2"), 3, {"--meaning false=info": 0}),
     "one old value twice": (
-        results("put,10,", "put,20,10", "put,30,10"),
+        results("put,10,", "put,20,10", "put,30,10", "get,,30"),
         3,
         {"--returns old": 1, "--returns other": 0},
     ),
     "a column of old values": (spans("value,prev", "put,10,", "put,20,10", "put,30,10"), 3, {"--returns old": 1}),
     "one value is deleted twice": (
-        results("set,7,OK", "del,,1", "del,,1"),
+        results("set,7,OK", "del,,1", "del,,1", "get,,nil"),
         3,
         {"--returns old": 1, "--returns other": 0},
     ),
     "one value is deleted four times": (
-        results("put,7,", *["delete,,1"] * 4),
+        results("put,7,", *["delete,,1"] * 4, "get,,nil"),
         3,
         {"--returns old": 1, "--returns other": 0},
     ),
@@ -257,7 +316,7 @@ IN_DOUBT = {
         2,
         {"--column key=shelf+key": 0, "--ignore shelf": 1},
     ),
-    "unchecked replies": (spans("result", "incr,(int) 1", "incr,(int) 1"), 2, {"--returns other": 0}),
+    "unchecked replies": (spans("result", "incr,(int) 1", "incr,(int) 1", "get,2"), 2, {"--returns other": 0}),
     "the lengths of a list": (results("append,7,1", "append,8,3", "read,,[7 8]"), 2, {"--returns other": 0}),
     "one row for each add": (results(*["add,1,1"] * 8, "read,,8"), 2, {"--returns other": 0}),
     "a failed read": (spans("value,type,error", "put,1,ok,", "get,,fail,gone"), 3, {"--meaning gone=nil": 1}),
@@ -269,11 +328,11 @@ IN_DOUBT = {
         {"--meaning error=fail": 1, "--meaning error=info": 0},
     ),
     "a read of a word": (
-        spans("value", "write,paid", "read,pending"),
+        spans("value", "write,paid", "read,pending", "read,paid"),
         3,
         {"--meaning pending=value": 1, "--meaning pending=info": 0},
     ),
-    "an operation": (WRITES + "admin :invoke :wipe nil\nadmin :ok :wipe nil", 5, {"--meaning wipe=skip": 0}),
+    "an operation": (WRITES + READ + "admin :invoke :wipe nil\nadmin :ok :wipe nil", 7, {"--meaning wipe=skip": 0}),
     "versions": (
         spans("value", "write,1.1", "write,1.10", "read,1.1"),
         3,
@@ -306,21 +365,25 @@ IN_DOUBT = {
         2,
         {"--returns new": 1, "--returns other": 0},
     ),
-    "one total for all": (results(*["add,1,2"] * 4), 2, {"--returns new": 1, "--returns other": 0}),
-    "every increment returns 1": (spans("result", *["incr,1"] * 8), 2, {"--returns new": 1, "--returns other": 0}),
+    "one total for all": (results(*["add,1,2"] * 4, "read,,4"), 2, {"--returns new": 1, "--returns other": 0}),
+    "every increment returns 1": (
+        spans("result", *["incr,1"] * 8, "get,8"),
+        2,
+        {"--returns new": 1, "--returns other": 0},
+    ),
     "every add returns 0": (results("read,,0", *["add,1,0"] * 8), 3, {"--returns old": 1, "--returns other": 0}),
     "every add starts from 0": (results("read,,0", "add,5,5", "add,3,3"), 3, {"--returns new": 1}),
     "each client counts alone": (results("add,1,1", "add,1,1", "read,,2"), 2, {"--returns new": 1}),
     "every increment completes with 1": (
-        "0 :invoke :incr nil\n0 :ok :incr 1\n" * 5,
+        "0 :invoke :incr nil\n0 :ok :incr 1\n" * 2 + READ,
         2,
         {"--returns new": 1, "--returns other": 0},
     ),
     "one add's total": (results("read,,0", "add,5,9"), 3, {"--returns new": 1, "--returns other": 0}),
-    "nil": (WRITES + "1 :invoke :read nil\n1 :ok :read nil", 6, {"--nil value": 1, "--nil unseen": 0}),
+    "nil": (WRITES + READ + "1 :invoke :read nil\n1 :ok :read nil", 8, {"--nil value": 1, "--nil unseen": 0}),
     "a failed cas": (
-        WRITES + "1 :invoke :cas [2 3]\n1 :fail :cas [2 3]",
-        6,
+        WRITES + READ + "1 :invoke :cas [2 3]\n1 :fail :cas [2 3]",
+        8,
         {"--failed-cas compared": 1, "--failed-cas unseen": 0},
     ),
     "pairs": (spans("value", "write,[1 5]", "write,[2 6]", "read,[1 5]"), 2, {"--keyed yes": 0, "--keyed no": 1}),
@@ -438,3 +501,12 @@ def test_an_unknown_column_may_show_that_a_rejected_operation_took_effect():
     history = spans("value,status,upstream", "write,1,200,200", 'write,2,412,"504, 412"', "read,2,200,200")
     with pytest.raises(ValueError, match=r"the column upstream"):
         judge(history)
+
+
+@pytest.mark.parametrize(
+    "history",
+    [WRITES, spans("value,status", "write,1,ok", "read,,refused"), transactions("[:append :x 1]", "[:w :y 2]")],
+)
+def test_a_history_in_which_no_result_is_checked_does_not_pass(run, history):
+    status, message = run(history)
+    assert (status, "nothing to check" in message) == (2, True)

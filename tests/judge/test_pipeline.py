@@ -152,7 +152,8 @@ def test_the_command_prints_and_draws_the_verdict_and_sets_the_exit_status(
     assert main([str(file), "--picture", str(picture)]) == 1
     assert "G-single-item" in capsys.readouterr().out
     assert "line 2: append 1 to x" in picture.read_text(encoding="utf-8")
-    file.write_text(log("0 invoke write 1", "0 ok write 1", "0 invoke read nil", "0 ok read nil"), encoding="utf-8")
+    reads = "0 invoke read nil", "0 ok read 1", "0 invoke read nil", "0 ok read nil"
+    file.write_text(log("0 invoke write 1", "0 ok write 1", *reads), encoding="utf-8")
     assert (main([str(file)]), main([str(file), "--nil", "unseen"]), main([str(file), "--nil", "value"])) == (2, 0, 1)
     assert "history.edn: the verdict depends on" in capsys.readouterr().err
 

@@ -2,20 +2,23 @@
 
 from __future__ import annotations
 
+import re
 from collections import Counter, defaultdict
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from contextlib import suppress
+from http import HTTPStatus
 from itertools import pairwise
 from operator import methodcaller
 from shlex import quote
 from typing import Any, NamedTuple
 
 from distlib._reading.doubts import Choices
-from distlib._reading.times import read_times, words_of
+from distlib._reading.times import TIME_OF_DAY, is_date, read_times, words_of
 from distlib.judge.reading import Parsed, Rows
 from distlib.judge.reading.log import AFTER_THE_VALUE
-from distlib.judge.reading.names import CAS_NAMES, REASONS, SYNONYMS, fields_named, is_note, plain
-from distlib.judge.reading.words import FAILURES, FAULTS, NAMES, READS, is_transaction, meaning_of, word
+from distlib.judge.reading.names import CAS_NAMES, SYNONYMS, fields_named, plain
+from distlib.judge.reading.values import as_number
+from distlib.judge.reading.words import ASKED_ONLY, FAILURES, FAULTS, NAMES, READS, is_transaction, meaning_of, word
 
 FEW_ROWS = 10
 UNUSED = " "
@@ -56,14 +59,17 @@ def read_events(parsed: Parsed, chosen: Mapping[str, str], ignored: Collection[s
         fields, free = ({name: kept[name] for name in kept if name not in blank} for kept in (fields, free))
     renamed = {name: UNUSED + heading for name, heading in free.items()} | fields
     joined = {field: [*map(find, names)] for field, names in parts.items() if len(names) > 1}
+    are_alternatives = all(len([*_filled(map(row.get, joined.get("value", ())))]) < 2 for _, row in rows)
     sources = {field: columns[name] for name, field in reversed(fields.items())}
+    sources |= {field: chosen[field] for field in joined}
     # With a duration, a single timestamp is enough. It stands in for the start until the times are read.
     stamp = next((field for field in ("start", "end", "time") if field in sources and "duration" in sources), "start")
     sources |= {"start": sources[stamp]} if stamp in sources else {}
     for place, (line, row) in enumerate(rows):
         event = {renamed[name]: value for name, value in row.items() if name in renamed}
         for field, names in joined.items():
-            event[field] = tuple(map(row.get, names))
+            cells = tuple(map(row.get, names))
+            event[field] = next(_filled(cells), None) if field == "value" and are_alternatives else cells
         if stamp in event:
             event["start"] = event[stamp]
         rows[place] = line, event
@@ -77,9 +83,28 @@ def read_events(parsed: Parsed, chosen: Mapping[str, str], ignored: Collection[s
     if not result.rows:
         raise ValueError("found no operations, such as `0 :invoke :write 3`")
     _require_operations(result, choices)
+    _read_booleans(rows, [UNUSED + name for name in result.unused])
     for name in [*result.unused]:
         _ask_about(name, result, choices)
+    for _, event in rows if "date" in sources else ():
+        for field in ("start", "end", "time"):
+            if "date" in event and TIME_OF_DAY.fullmatch(str(event.get(field))):
+                event[field] = f"{event['date']} {event[field]}"
     return result
+
+
+def _filled(cells: Iterable[Any]) -> Iterator[Any]:
+    return (cell for cell in cells if cell not in (None, ""))
+
+
+def _read_booleans(rows: Rows, unused: list[str]) -> None:
+    """Convert the t and f that psql prints, in the columns that have nothing else, unless they are values."""
+    booleans = {"t": True, "f": False}
+    results = [] if any(row.get("value") in booleans for _, row in rows) else ["result"]
+    for column in ("success", "error", *results, *unused):
+        if all(cell in booleans for cell in _filled(row.get(column) for _, row in rows)):
+            for _, row in rows:
+                row |= {column: booleans[row[column]]} if row.get(column) else {}
 
 
 def _listed(names: Collection[str]) -> str:
@@ -235,35 +260,43 @@ def _is_message(event: dict[str, Any]) -> bool:
 
 
 def _ask_about(name: str, events: Events, choices: Choices) -> None:
-    """Try the history without an unused column, and with that column as each field that it could hold."""
+    """Try the history without an unused column, and with that column as each field that it could hold.
+
+    Whether it could hold the key depends on the results, so `distlib.judge.replay` decides that later.
+    """
     column = UNUSED + name
     cells = [(line, event[column]) for line, event in events.rows if event.get(column) not in (None, "")]
-    if not cells or "process" in fields_named(name):
+    if not cells:
         return
     _refuse_other_layouts(name, cells, events, choices)
-    fields = [*_possible_fields(name, cells, events, choices)]
-    outcomes = _possible_outcomes(name, events, choices)
-    if not fields and not outcomes:
-        return
-    is_scope = "key" in events.sources
-    named = [*dict.fromkeys([*fields, *(field for field, _ in outcomes)])]
-    options = [
-        f"{field}={name}" + (f"+{events.sources[field]}" if field == "key" and is_scope else "") for field in named
+    roles: list[tuple[str, dict[Any, Any]]] = [
+        (field, {}) for field in _possible_fields(column, cells, events, choices)
     ]
-    passes = " or ".join(f"--column {quote(option)}" for option in options)
-    question = (
-        f"line {cells[0][0]}: the column {name}, which has {cells[0][1]!r} here, could hold the {' or '.join(named)}. "
-        f"Pass {passes}, or else --ignore {quote(name)}"
-    )
-    field, as_read = choices.pick(("column", name), [("", {}), *((field, {}) for field in fields), *outcomes], question)
+    roles += _possible_outcomes(column, events, choices)
+    if not roles:
+        return
+    options = {field: name for field, _ in roles}
+    if "value" in options and "value" in events.sources:
+        options["value"] += f"+{events.sources['value']}"
+    readings = [("date", {})] if "date" in options and plain(name) == "date" else [("", {}), *roles]
+    field, as_read = choices.pick(("column", name), readings, column_question(name, cells[0], options))
     if field:
-        events.sources.setdefault(field, name)
+        events.sources[field] = options[field]
         events.unused.remove(name)
     for _, event in events.rows if field else ():
         if as_read and event.get(column) in as_read:
             event[field] = as_read[event.get(column)]
-        elif column in event and not as_read:
-            event[field] = (event[column], event.get("key")) if field == "key" and is_scope else event[column]
+        elif column in event and not as_read and event.get(field) is None:
+            event[field] = event[column]
+
+
+def column_question(name: str, cell: tuple[int, Any], options: Mapping[str, str]) -> str:
+    """Ask about a column, given a cell after its line, and the fields that it could hold, each with its columns."""
+    passes = " or ".join(f"--column {quote(f'{field}={source}')}" for field, source in options.items())
+    return (
+        f"line {cell[0]}: the column {name}, which has {cell[1]!r} here, could hold the {' or '.join(options)}. "
+        f"Pass {passes}, or else --ignore {quote(name)}"
+    )
 
 
 def _refuse_other_layouts(name: str, cells: list[tuple[int, Any]], events: Events, choices: Choices) -> None:
@@ -289,62 +322,90 @@ def is_call(event: dict[str, Any], choices: Choices) -> bool:
     return bool(choices.given.get(("meaning", word(kind)), meaning_of(kind)) == "invoke")
 
 
-def _possible_fields(name: str, cells: list[tuple[int, Any]], events: Events, choices: Choices) -> Iterator[str]:
-    """Yield the fields, other than the outcome, that the file lacks and that this column's cells would suit."""
-    rows, sources, column = events.rows, events.sources, UNUSED + name
-    if not sources.keys() & {"start", "time"} and len(cells) == len(rows) and "id" not in words_of(name):
+def _possible_fields(column: str, cells: list[tuple[int, Any]], events: Events, choices: Choices) -> Iterator[str]:
+    """Yield the fields, other than the key and the outcome, that the file lacks and that a column's cells suit."""
+    rows, sources, distinct = [row for _, row in events.rows], events.sources, {cell for _, cell in cells}
+    calls = [row for row in rows if "start" in row or is_call(row, choices)]
+    if not sources.keys() & {"start", "time"} and len(cells) == len(rows):
+        is_id = len({(row.get("process"), row[column]) for row in rows}) == len(calls)  # which a completion repeats
         with suppress(ValueError):
             times = read_times(cells, Choices({}))
-            if any(later < time for time, later in pairwise(times)) and len({*times}) > len(cells) / 2:
+            if not is_id and any(later < time for time, later in pairwise(times)) and len({*times}) > len(cells) / 2:
                 yield "time"
-    if is_note(name) or any(is_transaction(row.get("value")) for _, row in rows[:10]):
+    is_undated = "date" not in sources and TIME_OF_DAY.fullmatch(str(rows[0].get("start", rows[0].get("time"))))
+    if (
+        is_undated
+        and len(distinct) > 1
+        and all(is_date(day) or re.fullmatch(r"\d{8}", day) for day in map(str, distinct))
+    ):
+        yield "date"
+    if any(is_transaction(row.get("value")) for row in rows[:10]):
         return
-    calls = [row for _, row in rows if "start" in row or is_call(row, choices)]
-    reads = [row for _, row in rows if NAMES.get(word(row.get("f"))) in READS and column in row]
+    reads = [row for row in rows if NAMES.get(word(row.get("f"))) in READS and row.get(column) is not None]
+    updates = [row for row in calls if NAMES.get(word(row.get("f"))) not in ASKED_ONLY and column in row]
+    is_missing = all(row.get("value") is None for row in updates if row[column] is not None)
+    is_needed = any(NAMES.get(word(row.get("f"))) != "remove" and row[column] is not None for row in updates)
+    if is_missing and is_needed and not any(row[column] and _returned(row) not in (None, row[column]) for row in reads):
+        yield "value"
+    values = {row.get("value") for row in rows}
+    are_returned = len(distinct) > 1 and (distinct & values or any(as_number(cell) is not None for cell in distinct))
     if (
         "result" not in sources
-        and (reads or len({cell for _, cell in cells}) > 1)
+        and (reads or are_returned)
         and all(row.get("value") in (None, row[column]) for row in reads)
     ):
         yield "result"
-    if "value" not in sources and len(reads) < len(cells):
-        yield "value"
-    if all(column in call for call in calls) and _could_be_key(column, calls, reads):
-        yield "key"
 
 
-def _could_be_key(column: str, calls: list[dict[str, Any]], reads: list[dict[str, Any]]) -> bool:
-    """Return whether a column divides the operations into groups, between which few values travel."""
-    writes = {(call.get("value"), call[column]) for call in calls if NAMES.get(word(call.get("f"))) == "write"}
-    written = {value for value, _ in writes} - {None, 0}
-    seen = [(read.get("result", read.get("value")), read[column]) for read in reads]
-    strays = sum(value in written and (value, group) not in writes for value, group in seen)
-    return 1 < len({call[column] for call in calls}) < max(3, len(calls)) and strays < max(2, len(calls) / 10)
+def _returned(answer: dict[str, Any]) -> Any:
+    return answer.get("value") if answer.get("result") is None else answer["result"]
 
 
-def _possible_outcomes(name: str, events: Events, choices: Choices) -> list[tuple[str, dict[Any, str]]]:
+def _possible_outcomes(column: str, events: Events, choices: Choices) -> list[tuple[str, dict[Any, Any]]]:
     """Return each field for an outcome that a column could fill, with what its cells may then mean."""
-    column, sources = UNUSED + name, events.sources
-    answers = [row for _, row in events.rows if not is_call(row, choices)]
-    counts = Counter(row.get(column) for row in answers)
-    if not answers:
+    sources, answers = events.sources, [row for _, row in events.rows if not is_call(row, choices)]
+    if not answers or events.format in ("EDN", "Jepsen"):
         return []
+    counts = Counter(row.get(column) for row in answers)
+    reads = [row for row in answers if NAMES.get(word(row.get("f"))) in READS and _returned(row)]
+    of_reads = Counter(row.get(column) for row in reads)  # A read that returned something didn't fail.
     has_outcomes = sources.keys() & {"status", "success", "error"} or meaning_of(answers[0].get("type")) in (
         "ok",
         *FAILURES,
     )
-    failures = {cell: cell for cell in counts if type(cell) is str and meaning_of(cell) in FAILURES}
-    field = "error" if None in counts and "error" not in sources else "success" if "status" in sources else "status"
-    if is_note(name) and (has_outcomes or not REASONS.fullmatch(plain(name))):
-        return [(field, failures)] if failures and not has_outcomes else []
-    if events.format in ("EDN", "Jepsen") or len(counts) < 2 or _is_implied(column, answers):
-        return []
-    if counts.keys() <= {0, 1, None}:
-        return [(field, {}) for field in ("success", "error") if field not in sources]
     usual, most = max(counts.items(), key=lambda item: (item[0] is None or meaning_of(item[0]) == "ok", item[1]))
-    if not failures and usual is not None and meaning_of(usual) != "ok" and 2 * most <= len(answers):
-        return []
-    return [(field, dict.fromkeys(counts.keys() - {usual}, meaning)) for meaning in ("rejected", "timeout")]
+    are_codes = all(cell is None or cell in [*HTTPStatus] for cell in counts)
+    failures = {
+        cell: cell
+        for cell in counts
+        if (type(cell) is str or are_codes)
+        and meaning_of(cell) in FAILURES
+        and 2 * of_reads[cell] <= max(2, len(reads))
+    }
+    field = "error" if None in counts and "error" not in sources else "success" if "status" in sources else "status"
+    known = [(field, failures)] if failures else []
+    if len(counts) < 2 or _is_implied(column, answers):
+        return [] if has_outcomes else known
+    seen = {(row.get("key"), _returned(row)) for row in reads}
+
+    def could_fail(cell: Any) -> bool:
+        """Return whether few operations with this cell show a sign of success. Those few may be the violation."""
+        writes = Counter((row.get("key"), row.get("value")) for row in answers if row.get(column) == cell)
+        return not of_reads[cell] and len(seen & writes.keys()) <= 1 + counts[cell] / 4
+
+    if counts.keys() <= {0, 1, None}:
+        flags = ("success", False), ("error", True)
+        return [(field, {}) for field, cell in flags if field not in sources and cell in counts and could_fail(cell)]
+    has_success = usual == 0 or meaning_of(usual) == "ok"
+    is_remark = usual is None and has_outcomes
+    if not has_success and (is_remark or (not failures and usual is not None and 2 * most <= len(answers))):
+        return known
+    # Any word may report a failure, but a number does so only beside a code for success.
+    unknown = [cell for cell in counts.keys() - {usual, None} if has_success or as_number(cell) is None]
+    unknown = [cell for cell in unknown if meaning_of(cell) not in ("ok", *FAILURES)]
+    if len(unknown) > FEW_ROWS or not (unknown := [*filter(could_fail, unknown)]):
+        return known
+    return [(field, dict.fromkeys(unknown, meaning) | failures) for meaning in ("rejected", "timeout")]
 
 
 def _is_implied(column: str, answers: list[dict[str, Any]]) -> bool:

@@ -29,24 +29,13 @@ SYNONYMS: Final = {
     "time": "timestamp datetime ts t",
 }
 """Alternative names for each field. Matching ignores case, punctuation, and units of time."""
+FIELDS: Final = (*SYNONYMS, "date")
+"""A column of dates is found by its cells, because it matters only beside times of day."""
 CAS_NAMES: Final = {"from": "expected", "to": "value", "swapped": "result"}
 """Names that stand for a field if only compare-and-swaps fill them."""
 TIME_WORDS: Final = {"time", "timestamp", "stamp", "ts", "t", "at", "utc", "unix", "epoch", "nano"}
-_NOTES: Final = re.compile(
-    r"((note|comment|remark|description|ticket|level|logger|date|day|size|byte|length|len|node|host|hostname|server"
-    r"|replica|endpoint|url|leader|coordinator|region|zone|az|dc|datacenter|ip|addr|address|port|latency|duration"
-    r"|elapsed|attempt|retry|retrie|retried|term|epoch|revision|rev|version|index|idx|seq|sequence|trace|span|request"
-    r"|req|uuid|consistency|cache|cached|final|backend|instance|pod|peer|role|mode|id|name|number|no|count|http"
-    r"|target|mod|raft|log|served|by|via|message|msg|reason|detail|cause)s? ?)+"
-)
 REASONS: Final = re.compile(r"(message|msg|reason|detail|cause)s?")
 """The names of notes that may say why an operation failed."""
-
-
-def is_note(name: str) -> bool:
-    """Return whether each word of a column's name describes an operation, and not its object or its outcome."""
-    words = " ".join(word for word in words_of(name) if word not in SECONDS and word not in TIME_WORDS)
-    return bool(_NOTES.fullmatch(words)) and words not in ("id", "name", "count", "number", "target", "url")
 
 
 def plain(name: str) -> str:

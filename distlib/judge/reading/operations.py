@@ -52,8 +52,8 @@ def read_operations(events: Events, choices: Choices) -> list[Record]:
     """Return the operations in the order of their starts, without deciding their outcomes."""
     rows = events.rows
     if "start" in events.sources:
-        spans = zip(read_spans(rows, events.sources, choices), rows, strict=True)
-        return sorted((_record((start, *row), (end, *row)) for (start, end), row in spans), key=lambda one: one.invoked)
+        spans = read_spans(rows, events.sources, choices)
+        return sorted((_record((start, *row), (end, *row)) for start, end, row in spans), key=lambda one: one.invoked)
     timed = _in_order(rows, choices)
     if any(is_call(event, choices) for _, _, event in timed):
         records = _pair(timed, choices)

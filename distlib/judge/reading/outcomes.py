@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections import Counter
 from collections.abc import Collection, Hashable, Sequence
 from http import HTTPStatus
 from typing import Any, Final
@@ -25,7 +26,7 @@ def decide_outcomes(records: Sequence[Record], initial: Any, choices: Choices) -
         record.f = NAMES.get(record.f, record.f)
     updates = [record for record in records if record.f not in READS]
     written = {*atoms((initial, *(record.asked for record in updates if record.f != "txn")))}
-    statuses = _statuses_among_results(updates, written)
+    statuses = _statuses_among_results(updates, written, choices)
     shapes = {_shape(value) for value in written if type(value) is str}
     spelt = group_spellings(written)
     pieces = tuple({one.asked for one in updates if one.f == "append" and type(one.asked) is str} - {""})
@@ -96,7 +97,7 @@ def _give_up(before: Record | None, record: Record) -> None:
         before.completed = record.invoked if before.completed is None else min(before.completed, record.invoked)
 
 
-def _statuses_among_results(updates: Sequence[Record], written: Collection[Any]) -> set[Any]:
+def _statuses_among_results(updates: Sequence[Record], written: Collection[Any], choices: Choices) -> set[Any]:
     """Return the results of updates that may say how they went, as opposed to totals, revisions and old values."""
     updates = [one for one in updates if one.f != "remove" or exact(one.got) not in (0, 1)]  # Those are counts.
     results = [one.got for one in updates if one.got is not None and not is_nested(one.got)]
@@ -111,6 +112,8 @@ def _statuses_among_results(updates: Sequence[Record], written: Collection[Any])
     if {*numbers} <= {*HTTPStatus} and sum(number in SUCCESS_CODES for number in numbers) > is_counter:
         return statuses | {*own}
     texts = [got for got in own if type(got) is str and got not in written and as_number(got) is None]
+    tags = _tags(updates, {*texts} - statuses, choices)
+    texts = [text for text in texts if text not in tags]
     if any(status is YES or meaning_of(status) == "ok" for status in statuses):
         return statuses | {*texts, *(number for number in numbers if number not in written and not is_counter)}
     # A new answer to each update is an ID, and one number for all is an acknowledgement.
@@ -119,6 +122,15 @@ def _statuses_among_results(updates: Sequence[Record], written: Collection[Any])
         is_flag = {*numbers} in ({0, 1}, {0, -1}, {1, -1}) or ({*numbers} == {-1} and len(own) < len(updates))
         statuses |= {*numbers} if is_flag and not is_counter else set()
     return statuses
+
+
+def _tags(updates: Sequence[Record], texts: set[str], choices: Choices) -> set[str]:
+    """Return the texts that identify what was written, as ETags do. A status would answer many different values."""
+    values = Counter(got for got, _ in {(one.got, one.asked) for one in updates if one.got in texts})
+    tags = {text for text in values if values[text] == 1}
+    answered = [one for one in updates if one.f != "remove"]
+    are_usual = 2 * sum(one.got in tags for one in answered) > len(answered)
+    return tags if are_usual and (len(tags) > 2 or choices.given.get("returns") == "other") else set()
 
 
 def _meaning_of_read(
