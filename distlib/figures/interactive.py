@@ -43,6 +43,7 @@ from typing import Any
 
 from distlib._hooks import DIAL_FIGURE, DIAL_LABEL
 from distlib.figures._handles import handles_in
+from distlib.figures._variables import Variables
 from distlib.figures.figure import Figure, Frame, Shown, inline, resource, scroll_box, squeeze, stylesheet, taken
 from distlib.figures.svg import escape, text_width, ticks
 
@@ -485,12 +486,14 @@ def _with_dials(draw: Callable[..., Figure | None], controls: Sequence[Dial], al
     names = [control.name for control in controls]
     default = tuple(control.default for control in controls)
     figures: dict[tuple[Any, ...], Figure] = {}
+    variables = Variables()
 
     @lru_cache(MOST_FRAMES)
     def frame(**settings: Any) -> Frame:
         figure = figures.get(tuple(settings[name] for name in names))
         if figure is None:  # In Jupyter the reader can choose a value that wasn't drawn in advance.
-            figure = _one(draw, settings)
+            with variables.restored():  # A later cell may have changed them, and one slider must show one model.
+                figure = _one(draw, settings)
             _align([figure], beside=[figures[default]])
         return Frame(backdrop.behind(figure) if backdrop else figure.drawing, figure.alt)
 

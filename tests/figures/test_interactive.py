@@ -4,7 +4,9 @@ import inspect
 import itertools
 import json
 import re
+import sys
 from pathlib import Path
+from types import ModuleType
 from typing import Any
 
 import nbformat
@@ -342,3 +344,21 @@ def test_a_numpy_range_is_labelled_and_chosen_without_its_rounding_errors():
     assert [dial.words(value) for value in dial.values] == ["-0.3", "-0.2", "-0.1", "0.0", "0.1", "0.2", "0.3"]
     assert dial.position == 6
     assert np.diff(live_positions(dial)).min() > 0.001
+
+
+@pytest.mark.parametrize("later_cell", ["servers = 5", "del servers", "zones.append('b')", "def total(): return 0"])
+def test_a_live_slider_keeps_the_variables_that_its_figure_was_made_with(later_cell, monkeypatch):
+    notebook = ModuleType("__main__")
+    monkeypatch.setitem(sys.modules, "__main__", notebook)
+    exec("servers, zones = 3, ['a']\ndef total(): return servers * len(zones)", vars(notebook))
+
+    def draw(rate):
+        return Figure('<svg viewBox="0 0 9 9"></svg>', alt=f"It has {notebook.total()} servers.", caption="Load.")
+
+    row, picture = distlib.dial(draw, "rate", (1, 2, 4), start=2, limits=(1, 10)).widget().children
+    exec(later_cell, vars(notebook))
+    variables = dict(vars(notebook))
+    for rate in (1, 1.5, 2, 3, 4):
+        row.children[0].value = rate
+        assert ">It has 3 servers.</output>" in picture.value
+    assert vars(notebook) == variables
