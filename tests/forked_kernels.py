@@ -35,6 +35,17 @@ class Kernel(psutil.Process):
     def poll(self):
         return None if self.is_running() else 0
 
+    def send_signal(self, number):
+        """Send a signal unless the kernel has died."""
+        with suppress(psutil.NoSuchProcess):
+            super().send_signal(number)
+
+    def terminate(self):
+        self.send_signal(signal.SIGTERM)
+
+    def kill(self):
+        self.send_signal(signal.SIGKILL)
+
 
 class ForkServer:
     """The process from which kernels are forked. It starts when the first kernel is needed."""

@@ -100,3 +100,11 @@ def test_the_font_cache_exists_before_any_kernel_starts(tmp_path, monkeypatch):
     monkeypatch.setenv("MPLCONFIGDIR", str(tmp_path / "matplotlib"))
     check_notebooks(tmp_path, "--collect-only")
     assert [*tmp_path.glob("matplotlib/fontlist*.json")]
+
+
+@pytest.mark.slow
+def test_a_kernel_that_dies_gives_one_failure_with_its_cells_source(tmp_path):
+    write_notebook(tmp_path / "dying.ipynb", "import os", "os._exit(3)  # the fatal cell", "pass")
+    printed = check_notebooks(tmp_path, "--nbval-cell-timeout", "10")
+    assert "1 failed, 1 passed, 1 xfailed" in printed
+    assert "the fatal cell" in printed
