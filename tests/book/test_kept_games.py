@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.book.test_readers_work import read
+from tests.book.test_readers_work import SENDS_FIRST, read
 from tests.book.test_shared_games import ENDING, HORSE, OLD_LINK, OPENING, PUZZLES
 from tests.book.visitors import Part
 
@@ -79,6 +79,57 @@ def test_a_shared_game_stays_in_the_other_language_and_gives_way_to_the_readers_
     board.press("reset", *OPENING, "plug", *ENDING)
     board.shows("Your first star!")
     assert_that_a_reload_keeps(tab, board)
+
+
+def follow_a_link_and_go_back(tab):
+    tab.part(
+        "article"
+    ).do("""
+      const moved = () => new Promise((wake) => addEventListener("hashchange", wake, { once: true }));
+      location.hash = place.querySelector("section").id;
+      await moved();
+      history.back();
+      await moved();
+      await book.link.read();
+      await new Promise((wake) => setTimeout(wake, 500));""")
+
+
+def test_going_back_to_a_shared_puzzle_keeps_the_readers_own_game(visitor):
+    tab = visitor().open(OLD_LINK)
+    board = tab.part(HORSE)
+    board.press(*["Next step"] * 4, "Take over from here", "reset", *OPENING, "plug", *ENDING, "round 2")
+    board.shows("Round 2")
+    shown = board.do(WORDS)
+    follow_a_link_and_go_back(tab)
+    assert board.do(WORDS) == shown
+
+
+def test_going_back_to_a_shared_cell_keeps_the_readers_own_game(visitor):
+    cell = read(visitor()).part(*SENDS_FIRST)
+    cell.press("Play the network", "Deliver “Pay Bob”", "Next line")
+    cell.open_menu()
+    tab = visitor().open(cell.link())
+    sent = tab.part(".sent")
+    sent.press("See the run", "Run all")
+    shown = sent.do(f"await until(atRest); {WORDS}")
+    assert shown
+    follow_a_link_and_go_back(tab)
+    assert sent.do(WORDS) == shown
+
+
+def test_a_second_tab_erases_no_star_and_no_medal(visitor):
+    reader = visitor()
+    boards = [reader.open(f"{PUZZLES}#vote-then-save").part(HORSE) for _ in range(2)]
+    for board in boards:
+        board.do(ON_SCREEN)
+    stored = "return ['starred', 'tried'].map((kind) => book.store.get(`${kind} vote-then-save`))"
+    for board, earned, expected in zip(boards, ([1, 2], [1]), ([1, 2], [1, 2]), strict=True):
+        board.do(f"""for (const type of ["boardstarred", "boardticked"]) {{
+            place.dispatchEvent(new CustomEvent(type, {{ bubbles: true, detail: {earned} }}));
+          }}""")
+        for each in boards:
+            each.do("await until(() => book.store.get('tried vote-then-save'))")
+            assert each.do(stored) == [expected, expected]
 
 
 def test_a_game_on_a_chapters_board_survives(visitor):

@@ -12,7 +12,10 @@ book.levels = {};
   let firstGame; // the cover's, once it has been shown
   const namesOf = (place) => place.dataset.boards.split(" ");
 
-  const starredIn = (place) => [book.store.get(STARRED + namesOf(place)[0]) ?? []].flat();
+  const listed = (key) => [book.store.get(key) ?? []].flat();
+  const starredIn = (place) => listed(STARRED + namesOf(place)[0]);
+  /* A board knows only what was stored when it opened, and another tab may have earned more since. */
+  const addTo = (key, numbers) => book.store.set(key, [...new Set([...listed(key), ...numbers])]);
 
   /* The visit keeps the game of each place that the reader has used, as a link would hold it: a `board` and a `position`. */
   const games = new Map(); // each place's latest game, and the name of its board
@@ -140,7 +143,7 @@ book.levels = {};
       (screens.get(place)?.host ?? place).replaceChildren(dsBoard.el(".board", {}, failure));
       return undefined;
     }
-    const options = { run, isKept, ticks: [book.store.get(TRIED + name) ?? []].flat(), link: (position) => book.link.write("d", { board: name, position }) };
+    const options = { run, isKept, ticks: listed(TRIED + name), link: (position) => book.link.write("d", { board: name, position }) };
     options.load = (change) => load(`${name}-${change}`);
     return (place.closest(".puzzle") ? showPuzzle : showCover)(place, level, options, name);
   };
@@ -167,7 +170,8 @@ book.levels = {};
       book.share.notify("The game that this link shows is no longer on this page.");
       return;
     }
-    if (!event && keptIn(place)) return; // The reader has played on since they opened the link.
+    const isReturn = book.link.isRevisited() || !event;
+    if (isReturn && (games.has(place) || keptIn(place))) return; // The reader may have played on.
     keep(place);
     await show(place, sent.board, sent.position ?? `.${sent.run}`);
     place.scrollIntoView({ block: "center" });
@@ -208,11 +212,11 @@ book.levels = {};
   });
   document.addEventListener("boardticked", ({ target, detail }) => {
     const place = target.closest(".board-place");
-    if (place) book.store.set(TRIED + place.dataset.shown, detail);
+    if (place) addTo(TRIED + place.dataset.shown, detail);
   });
   document.addEventListener("boardstarred", ({ target, detail }) => {
     const place = target.closest(".puzzle .board-place");
-    if (place) book.store.set(STARRED + place.dataset.shown, detail);
+    if (place) addTo(STARRED + place.dataset.shown, detail);
     mark();
   });
   mark();
