@@ -83,14 +83,16 @@
     return { followers: trips.map((trip) => book.models.follower(trip, disks[0])), disk: disks[0] };
   };
 
-  /* Write 1 - `down` with enough digits to show three of `down`, or as a difference if a float can't hold them. */
-  const nearlyOne = (down, scale = 1, unit = "") => {
+  /* Write the probability `up` with three digits of the smaller of it and its complement, `down`. */
+  const probability = (up, down, scale = 1, unit = "") => {
+    if (up < down) return (scale * up).toPrecision(3) + unit;
     if (down && down < 1e-12) return `${scale}${unit} − ${(scale * down).toExponential(2)}${unit}`;
-    const digits = down ? 2 - Math.floor(Math.log10(scale * Math.min(down, 1 - down) || 1)) : 0;
-    return (scale * (1 - down)).toFixed(Math.min(Math.max(digits, 0), 14)) + unit;
+    const digits = down ? 2 - Math.floor(Math.log10(scale * down)) : 0;
+    return (scale * (1 - down)).toFixed(digits) + unit;
   };
   const duration = (seconds) => {
     if (seconds && seconds < 0.001) return say("instant");
+    if (rounded(seconds) === "1") return say("second");
     const unit = Object.keys(UNITS).find((name) => seconds >= 2 * UNITS[name]) ?? "seconds";
     return say(unit, rounded(seconds / UNITS[unit]));
   };
@@ -110,6 +112,7 @@
     const results = { replicas };
     if (failures) {
       results.tooFew = book.models.tooFew(quorum, fit(failures, replicas));
+      results.enough = book.models.tooFew(replicas - quorum + 1, fit(failures, replicas).map((down) => 1 - down)); // 1 - tooFew would round a tiny one away.
       if (!whyNoDowntime(replicas, quorum)) results.downtime = { value: results.tooFew, text: duration(results.tooFew * YEAR_SECONDS) };
     }
     if (times) {
@@ -146,11 +149,12 @@
     const sizes = Array.from({ length: CHART_ROWS }, (_, index) => largest - CHART_ROWS + 1 + index);
     const rows = sizes.filter((size) => quorumOf(size) <= size).map((size) => predict(size, quorumOf(size), failures, times));
     const chosen = Object.assign(rows.find((row) => row.replicas === replicas), { isChosen: true });
-    book.drawReplicas(chart, say("chart", say(isTyped ? "with-quorum" : "with-majority", quorum), times ? unlistedTrips(largest) : ""), rows);
+    const scale = rows.some((row) => row.downtime?.value) ? say("logarithmic") : "";
+    book.drawReplicas(chart, say("chart", say(isTyped ? "with-quorum" : "with-majority", quorum), times ? unlistedTrips(largest) : "", scale).trim(), rows);
 
-    const { tooFew, downtime, median, p99 } = chosen;
-    if (failures) show("probability", nearlyOne(tooFew), say("enough", quorum, replicas));
-    if (downtime) show("availability", nearlyOne(tooFew, 100, "%"), say("downtime", downtime.text));
+    const { enough, tooFew, downtime, median, p99 } = chosen;
+    if (failures) show("probability", probability(enough, tooFew), say(replicas === 1 ? "only" : quorum === 1 ? "any" : "enough", quorum, replicas));
+    if (downtime) show("availability", probability(enough, tooFew, 100, "%"), say("downtime", downtime.text));
     else show("availability", "–", whyNoDowntime(replicas, quorum));
     if (median) show("latency", `${median.text} ms`, say("percentiles", p99.text));
   };

@@ -99,7 +99,7 @@ def test_the_three_functions_give_the_calculators_answers(calculate, leader, pro
     assert numbers_in(shown["latency"]) == pytest.approx(latency.ppf([0.5, 0.99]), rel=0.01)
     assert numbers_in(shown["probability"])[0] == round(quorum_probability(5, up=0.98), 7)
     if protocol != "postgresql":
-        assert numbers_in(shown["availability"]) == numbers_in(str(availability(5, up=0.98)))
+        assert numbers_in(shown["availability"]) == numbers_in(repr(availability(5, up=0.98)))
 
 
 @pytest.mark.parametrize(
@@ -222,6 +222,22 @@ def test_the_bars_are_logarithmic_for_the_downtime_and_linear_for_the_latency(ca
     assert np.corrcoef(downtime_bars, np.log(downtimes))[0, 1] == pytest.approx(1)
     medians, p99s = np.transpose([numbers_in(latency) for *_, latency in shown["chart"]])
     assert [*median_bars, *p99_bars] == pytest.approx(100 * np.array([*medians, *p99s]) / max(p99s), rel=0.01)
+
+
+def test_a_tiny_availability_keeps_its_digits(calculate):
+    shown = calculate({"replicas": "25", "quorum": "25", "up": "2"})
+    assert (shown["probability"].split()[0], shown["availability"].split()[0]) == ("3.36e-43", "3.36e-41%")
+
+
+@pytest.mark.parametrize("typed", [{}, {"leader": "postgresql"}, {"up": "100"}, {"up": "wrong"}])
+def test_the_caption_describes_the_downtimes_bars_only_if_there_are_some(calculate, typed):
+    shown = calculate(typed)
+    assert ("downtime's bars" in shown["caption"]) == any(len(bars) == 3 for bars in shown["bars"]) == (not typed)
+
+
+def test_one_replica_is_singular(calculate):
+    assert calculate({"replicas": "1"})["probability"] == "0.9900 that the only replica is up"
+    assert calculate({"quorum": "1"})["probability"].endswith("at least one of 3 replicas is up")
 
 
 def test_both_editions_have_the_same_words_and_messages():
