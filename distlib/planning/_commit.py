@@ -33,7 +33,7 @@ from typing import Any
 import numpy as np
 
 from distlib.planning._network import Network
-from distlib.planning.latency import Latency, _from_cdf, wait_for
+from distlib.planning.latency import Latency, _combined, _from_cdf, wait_for
 from distlib.planning.quorums import LOST, Quorum, at_least
 
 MAX_VOTE_MESSAGES = 150
@@ -81,9 +81,7 @@ def etcd(network: Network, rule: Quorum, leader: str, member: str) -> Latency:
     notification, stored = network.message(leader, member), network.store(leader, member)
     notified = commit(rule) + notification
     notified_without = commit(rule._given(down=[member])) + notification
-    return Latency(
-        cache(lambda step: notified.on_grid(step) - notified_without.on_grid(step) * (1 - stored.on_grid(step)))
-    )
+    return _combined(lambda done, without, saved: done - without * (1 - saved), [notified, notified_without, stored])
 
 
 def two_phase(network: Network, participants: Quorum, coordinator: str) -> Latency:

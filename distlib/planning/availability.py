@@ -23,6 +23,8 @@ fraction of the time that this adds is, if nothing else fails meanwhile,
 
     L = Σ_i Σ_{c that i depends on} ∫ P(i led until c failed, and t later only a write quorum is up) dt / MTTF_c.
 
+U, f and g take only arithmetic, so they work elementwise on arrays of one shape, and in a browser without numpy.
+
 Source: R. Barlow and F. Proschan, *Statistical Theory of Reliability and Life Testing*, 1975.
 """
 
@@ -30,7 +32,7 @@ from __future__ import annotations
 
 import math
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import lru_cache
 from typing import Any, NamedTuple
 
@@ -102,21 +104,28 @@ class _Component(NamedTuple):
     failures: Failures
 
 
-def _unavailability(rule: Quorum, components: Sequence[_Component]) -> float:
+def _unavailability(rule: Quorum, components: Sequence[_Component]) -> Any:
     """Return U, the probability that there is no quorum."""
     diagram = _diagram_of_components(rule, tuple(component.replicas for component in components))
-    return float(diagram.failure_probability([component.failures.unavailability for component in components]))
+    return diagram.failure_probability([component.failures.unavailability for component in components])
 
 
-def _outages_per_hour(rule: Quorum, components: Sequence[_Component]) -> float:
+def _quorum_probability(rule: Quorum, components: Sequence[_Component]) -> Any:
+    """Return 1 - U without subtracting, so that a tiny probability keeps its digits."""
+    diagram = _diagram_of_components(rule, tuple(component.replicas for component in components))
+    opposite = replace(diagram, leaves=[1 - leaf for leaf in diagram.leaves])
+    return opposite.failure_probability([component.failures.unavailability for component in components])
+
+
+def _outages_per_hour(rule: Quorum, components: Sequence[_Component]) -> Any:
     """Return f, the frequency with which the quorum is lost."""
     diagram = _diagram_of_components(rule, tuple(component.replicas for component in components))
     importances = diagram.importances([component.failures.unavailability for component in components])
     cycles = [component.failures.mttf_hours + component.failures.mttr_hours for component in components]
-    return math.fsum(importance / hours for importance, hours in zip(importances, cycles, strict=True))
+    return sum((importance / hours for importance, hours in zip(importances, cycles, strict=True)), 0.0)
 
 
-def _failovers_per_hour(rule: Quorum, components: Sequence[_Component], leader: str, preferred: Sequence[str]) -> float:
+def _failovers_per_hour(rule: Quorum, components: Sequence[_Component], leader: str, preferred: Sequence[str]) -> Any:
     """Return the term of g for one replica, which leads whenever it is up and all the `preferred` replicas are down."""
     own = [position for position, component in enumerate(components) if leader in component.replicas]
     is_up = math.prod(1 - components[position].failures.unavailability for position in own)
@@ -157,19 +166,22 @@ def _failovers_by_priority(rule: Quorum, components: Sequence[_Component], prior
     return total
 
 
-def _failovers_by_election(rule: Quorum, components: Sequence[_Component], candidates: Sequence[str]) -> float:
+def _failovers_by_election(rule: Quorum, components: Sequence[_Component], candidates: Sequence[str]) -> Any:
     """Return g, to first order, if every candidate is equally likely to be elected and then leads until it fails.
 
     A candidate's share of the time as leader is then proportional to its mean time to failure.
     """
-    rates = [
-        sum(1 / component.failures.mttf_hours for component in components if name in component.replicas)
-        for name in candidates
-    ]
-    if not rates or min(rates) == 0:  # a replica that never fails ends up leading for ever
+    if not candidates:
         return 0.0
-    failovers = [_failovers_per_hour(rule, components, name, ()) for name in candidates]
-    return sum(each / rate for each, rate in zip(failovers, rates, strict=True)) / sum(1 / rate for rate in rates)
+    rates = [_failure_rate(components, name) for name in candidates]
+    failovers = {name: _failovers_per_hour(rule, components, name, ()) for name in set(candidates)}
+    all_fail = math.prod(rate > 0 for rate in rates)  # a replica that never fails ends up leading for ever
+    shares = [1 / (rate + (1 - all_fail)) for rate in rates]  # The second term only prevents a division by zero.
+    return all_fail * sum(failovers[name] * share for name, share in zip(candidates, shares, strict=True)) / sum(shares)
+
+
+def _failure_rate(components: Sequence[_Component], replica: str) -> Any:
+    return sum(1 / failures.mttf_hours for replicas, failures in components if replica in replicas)
 
 
 @lru_cache(maxsize=8)  # the calculator asks again for each failover time
@@ -184,7 +196,7 @@ def _leaderless(
     upper_bound = max(0.0, _unavailability(election, components) - _unavailability(either, components))
     if upper_bound == 0 or election == LOST or len(candidates) > _MAX_FLEXIBLE_REPLICAS:
         return upper_bound, _outages_per_hour(election, components) if upper_bound else 0.0
-    rates = {name: sum(1 / each.mttf_hours for inside, each in components if name in inside) for name in candidates}
+    rates = {name: _failure_rate(components, name) for name in candidates}
     if not by_priority and 0 in rates.values():  # a replica that never fails ends up leading for ever
         return 0.0, 0.0
 
@@ -237,8 +249,10 @@ def _integration_grid(scales: Sequence[float]) -> tuple[Any, Any]:
     return points, step * points
 
 
-def _downtime(rule: Quorum, components: Sequence[_Component], failovers: float, failover_hours: float) -> Downtime:
-    """Return U + (f + g) T, given g failovers an hour."""
+def _downtime(
+    rule: Quorum, components: Sequence[_Component], failovers: Any, failover_hours: Any, minimum: Any = min
+) -> Downtime:
+    """Return U + (f + g) T, given g failovers an hour. For arrays, `minimum` must be numpy's."""
     interruptions = _outages_per_hour(rule, components) + failovers
-    fraction = min(1.0, _unavailability(rule, components) + interruptions * failover_hours)
+    fraction = minimum(1.0, _unavailability(rule, components) + interruptions * failover_hours)
     return Downtime(fraction, fraction * HOURS_PER_YEAR * 60, interruptions * HOURS_PER_YEAR)

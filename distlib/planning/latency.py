@@ -9,7 +9,8 @@ from the availability formula, with P(reply > t) as the probability that a repli
 replicas this is the k-th order statistic, P(Binomial(n, F(t)) ≥ k).
 
 Distribution functions are evaluated on a series of grids, each of which reaches four times as far as the one before, so
-that a long tail costs no resolution at the median.
+that a long tail costs no resolution at the median. A latency that is long and steady would fall into only a few cells,
+so each latency can also be split into its minimum, which is computed exactly, and an excess with grids of its own.
 
 Source: H. David and H. Nagaraja, *Order Statistics*, 2003.
 """
@@ -17,13 +18,16 @@ Source: H. David and H. Nagaraja, *Order Statistics*, 2003.
 from __future__ import annotations
 
 import math
+from bisect import bisect_left
 from collections.abc import Callable, Hashable, Mapping, Sequence
-from dataclasses import dataclass
-from functools import cache, cached_property, lru_cache
+from dataclasses import dataclass, field
+from functools import cache, cached_property, lru_cache, reduce
+from operator import mul
 from typing import Any, Protocol
 
 import numpy as np
 
+from distlib.planning._table import NEGLIGIBLE_TAIL, ROUNDING_NOISE, Table
 from distlib.planning._units import duration
 from distlib.planning.quorums import Quorum
 
@@ -32,8 +36,10 @@ CELLS = 8192
 
 _STEPS = tuple(1e-4 * 4.0**power / CELLS for power in range(15))  # the grids reach from 0.1 ms to 7 hours
 _FIRST_GRID = 5  # reaches 0.1 s, which is where most commit latencies lie
-_NEGLIGIBLE_TAIL = 1e-9
-_ROUNDING_NOISE = 1e-13
+_PICOSECONDS = 10**12  # in a second; minima are whole picoseconds, so that they add up exactly
+_LONGEST_SECONDS = 10_000
+_MOST_NEGATIVE = 0.01  # the share of a delay's distribution that may lie below zero, as a normal one's tail does
+_STEADY = 1.05  # a latency whose p90 is within this factor of its p10 is tabulated from its minimum
 
 
 class Distribution(Hashable, Protocol):
@@ -43,11 +49,20 @@ class Distribution(Hashable, Protocol):
         """Return the probability of a duration of at most `x` seconds, elementwise."""
 
 
+def _scipy_method(name: str) -> Any:
+    def method(self: Latency, *arguments: Any, **options: Any) -> Any:
+        result = getattr(self._frozen, name)(*arguments, **options)
+        return float(result) if name in ("mean", "median") else result
+
+    method.__name__, method.__doc__ = name, f"Return `{name}` as a frozen ``scipy.stats`` distribution does."
+    return method
+
+
 @dataclass(frozen=True)
 class Latency:
     """The distribution of a duration in seconds, whose quantiles are accurate to about 0.1 %.
 
-    It has the methods `cdf`, `sf`, `ppf`, `median` and `mean` of a frozen ``scipy.stats`` distribution.
+    It has every method of a frozen ``scipy.stats`` distribution, such as ``sf(0.02)``, ``std()`` and ``rvs(1000)``.
     ``a + b`` is the latency of two independent steps, one after the other. An operation that never completes, for
     example because it has no quorum, has infinite quantiles.
 
@@ -63,6 +78,12 @@ class Latency:
     """
 
     on_grid: Callable[[float], Any]
+    _splitter: Callable[[], tuple[int, Latency]] | None = field(default=None, compare=False)
+
+    pdf, logpdf, cdf, logcdf, sf, logsf = map(_scipy_method, ("pdf", "logpdf", "cdf", "logcdf", "sf", "logsf"))
+    ppf, isf, median, interval, support = map(_scipy_method, ("ppf", "isf", "median", "interval", "support"))
+    mean, var, std, stats, moment = map(_scipy_method, ("mean", "var", "std", "stats", "moment"))
+    entropy, expect, rvs = map(_scipy_method, ("entropy", "expect", "rvs"))
 
     @staticmethod
     def of(delay: float | Distribution) -> Latency:
@@ -76,43 +97,23 @@ class Latency:
         median, p99 = self.quantile([0.5, 0.99])
         return f"median {duration(median)}, p99 {duration(p99)}" if p99 < math.inf else "may never complete"
 
-    def cdf(self, seconds: Any) -> Any:
-        """Return the probability that the duration is at most `seconds`, elementwise."""
-        return np.interp(seconds, *self._table)
+    def __reduce__(self) -> tuple[Any, ...]:
+        """Pickle the table, because `on_grid` is a closure."""
+        return _from_cdf, (self._frozen.cdf,)
 
     def quantile(self, level: Any) -> Any:
         """Return the duration that is not exceeded with probability `level`, elementwise. The p99 is at 0.99."""
         levels = np.asarray(level)
         if not np.all((levels > 0) & (levels < 1)):
             raise ValueError(f"`level` must be a probability strictly between 0 and 1, such as 0.99, but is {level}.")
-        times, probabilities = self._table
-        return np.interp(levels, probabilities, times, right=math.inf)
-
-    def sf(self, seconds: Any) -> Any:
-        """Return the probability that the duration exceeds `seconds`, elementwise."""
-        return 1 - self.cdf(seconds)
-
-    def ppf(self, level: Any) -> Any:
-        """Return the `quantile`, under scipy's name for it."""
-        return self.quantile(level)
-
-    def median(self) -> float:
-        """Return the median duration."""
-        return float(self.quantile(0.5))
-
-    def mean(self) -> float:
-        """Return the mean duration, which is infinite if the operation may never complete."""
-        times, probabilities = self._table
-        if probabilities[-1] <= 1 - 1e-6:
-            return math.inf
-        return float(np.trapezoid(1 - probabilities, times))
+        return self._table.ppf(levels)
 
     @cached_property
-    def _table(self) -> tuple[Any, Any]:
+    def _table(self) -> Table:
         """The distribution function as times and probabilities, each taken from the finest grid that reaches it."""
         finest = _FIRST_GRID
         # The next finer grid covers the first quarter of this one. Skip it if nothing happens that early.
-        while finest > 0 and self.on_grid(_STEPS[finest])[CELLS // 4 + 16] > _ROUNDING_NOISE:
+        while finest > 0 and self.on_grid(_STEPS[finest])[CELLS // 4 + 16] > ROUNDING_NOISE:
             finest -= 1
         times, probabilities = np.zeros(1), np.zeros(1)
         for step in _STEPS[finest:]:
@@ -120,9 +121,32 @@ class Latency:
             further = grid > times[-1]
             times = np.append(times, grid[further])
             probabilities = np.append(probabilities, self.on_grid(step)[further])
-            if probabilities[-1] >= 1 - _NEGLIGIBLE_TAIL:
+            if probabilities[-1] >= 1 - NEGLIGIBLE_TAIL:
                 break
-        return times, np.maximum.accumulate(probabilities.clip(0, 1))
+        return Table(times, np.maximum.accumulate(probabilities.clip(0, 1)))
+
+    @cached_property
+    def _split(self) -> tuple[int, Latency]:
+        """The minimum in picoseconds, and the excess over it."""
+        return self._splitter() if self._splitter else (0, self)
+
+    def _table_from_minimum(self, units_per_second: int = 1) -> Table:
+        """Return a table that resolves the excess over the minimum, however small it is."""
+        minimum, excess = self._split
+        times, probabilities = excess._table
+        if probabilities[2] < 1.001 * probabilities[1]:  # The minimum is a point mass, which the first cell blurs.
+            times = np.r_[0, 0, times[2:]]
+        return Table(minimum / (_PICOSECONDS // units_per_second) + units_per_second * times, probabilities).trimmed()
+
+    @cached_property
+    def _frozen(self) -> Any:
+        from distlib.planning._frozen import FrozenLatency, Tabulated  # scipy.stats is slow to import
+
+        is_steady = self._table.ppf(0.9) < _STEADY * self._table.ppf(0.1) + _STEPS[0]
+        return FrozenLatency(Tabulated([self._table_from_minimum() if is_steady else self._table.trimmed()]), 0)
+
+
+_NO_EXCESS = Latency(lambda step: np.ones(CELLS))
 
 
 def _grid(step: float) -> Any:
@@ -130,17 +154,50 @@ def _grid(step: float) -> Any:
 
 
 def _from_cdf(cdf: Callable[[Any], Any]) -> Latency:
-    return Latency(cache(lambda step: cdf(_grid(step))))
+    def split() -> tuple[int, Latency]:
+        def finished(picoseconds: int) -> Any:
+            return cdf(np.float64(picoseconds + 0.5) / _PICOSECONDS)
+
+        minimum = bisect_left(range(_LONGEST_SECONDS * _PICOSECONDS), ROUNDING_NOISE, key=finished)
+        if finished(minimum) == 1:
+            return minimum, _NO_EXCESS
+        return minimum, _from_cdf(lambda times: cdf(times + minimum / _PICOSECONDS))
+
+    return Latency(cache(lambda step: cdf(_grid(step))), split)
+
+
+def _combined(formula: Callable[..., Any], parts: Sequence[Latency]) -> Latency:
+    """Return the latency whose distribution function is a formula of those of some parts, at the same time."""
+
+    def split() -> tuple[int, Latency]:
+        minima = sorted({0, *(part._split[0] for part in parts)})
+        # The result can't begin until enough of the parts have.
+        possible = (time for time in minima if formula(*(float(part._split[0] <= time) for part in parts)) > 0)
+        minimum = next(possible, 0)
+        return minimum, _combined(formula, [_excess(part, minimum) for part in parts])
+
+    return Latency(cache(lambda step: np.zeros(CELLS) + formula(*(part.on_grid(step) for part in parts))), split)
+
+
+def _excess(latency: Latency, picoseconds: int) -> Latency:
+    """Return the time by which a latency exceeds a given one, or zero if it doesn't."""
+    minimum, excess = latency._split
+    if minimum == picoseconds:
+        return excess
+    table = excess._table.trimmed()
+    return _from_cdf(lambda times: table.cdf(times + (picoseconds - minimum) / _PICOSECONDS))
 
 
 # Replicas in the same region share their distributions, so these caches save most of the work.
 @lru_cache(maxsize=128)
 def _latency_of(delay: float | Distribution) -> Latency:
     def cdf(times: Any) -> Any:
+        if isinstance(delay, Latency):
+            return delay._table.cdf(times)
         return delay.cdf(times) if hasattr(delay, "cdf") else 1.0 * (times >= delay)
 
     is_duration = hasattr(delay, "cdf") or hasattr(delay, "__float__")
-    if not is_duration or not cdf(np.float64(-1e-12)) < 1e-9 < cdf(np.float64(1e4)):
+    if not (is_duration and cdf(np.float64(-1e-12)) < _MOST_NEGATIVE and cdf(np.float64(_LONGEST_SECONDS)) > 1e-9):
         raise ValueError(
             f"A delay must be a number of seconds between 0 and 10,000, or a distribution of them, but got {delay!r}."
         )
@@ -154,7 +211,12 @@ def _sum(first: Latency, second: Latency) -> Latency:
         spectrum = np.fft.rfft(masses, 2 * CELLS) * np.fft.rfft(second.on_grid(step), 2 * CELLS)
         return np.fft.irfft(spectrum)[:CELLS].copy()
 
-    return Latency(cache(on_grid))
+    def split() -> tuple[int, Latency]:
+        minima, excesses = zip(first._split, second._split, strict=True)
+        varying = [excess for excess in excesses if excess is not _NO_EXCESS]
+        return sum(minima), reduce(_sum, varying or [_NO_EXCESS])
+
+    return Latency(cache(on_grid), split)
 
 
 def wait_for(rule: Quorum, replies: Mapping[str, Latency]) -> Latency:
@@ -170,11 +232,13 @@ def wait_for(rule: Quorum, replies: Mapping[str, Latency]) -> Latency:
 
 @lru_cache(maxsize=32)
 def _wait_for(rule: Quorum, replies: tuple[Latency | None, ...]) -> Latency:
-    def on_grid(step: float) -> Any:
-        late = [1.0 if reply is None else 1 - reply.on_grid(step) for reply in replies]
-        return np.ones(CELLS) - rule.failure_probability(dict(zip(rule.names, late, strict=True)))
+    replying = {name: reply for name, reply in zip(rule.names, replies, strict=True) if reply is not None}
 
-    return Latency(cache(on_grid))
+    def has_quorum(*replied: Any) -> Any:
+        late = {name: 1 - probability for name, probability in zip(replying, replied, strict=True)}
+        return 1 - rule.failure_probability(dict.fromkeys(rule.names, 1.0) | late)
+
+    return _combined(has_quorum, [*replying.values()])
 
 
 def mixture(parts: Sequence[tuple[float, Latency]]) -> Latency:
@@ -183,7 +247,7 @@ def mixture(parts: Sequence[tuple[float, Latency]]) -> Latency:
     total = sum(weights)
     if not 0 < total < math.inf or min(weights) < 0:
         raise ValueError(f"The weights must be non-negative, and at least one must be positive, but got {weights}.")
-    return Latency(cache(lambda step: sum(weight * part.on_grid(step) for weight, part in parts) / total))
+    return _combined(lambda *finished: sum(map(mul, weights, finished)) / total, [part for _, part in parts])
 
 
 @lru_cache(maxsize=64)

@@ -56,7 +56,7 @@ def queueing_delay(service: float | Distribution, throughput: float) -> Latency:
         return np.cumsum(np.fft.irfft(spectrum)[:CELLS] / damping)
 
     # Tabulate the wait on its own scale first: a grid that suits a wide-area delay would round a service time to zero.
-    return _from_cdf(Latency(cache(on_grid)).cdf)
+    return _from_cdf(Latency(cache(on_grid))._table.cdf)
 
 
 def _integrated_tail(service: float | Distribution) -> tuple[Any, Any]:
@@ -68,7 +68,7 @@ def _integrated_tail(service: float | Distribution) -> tuple[Any, Any]:
     fixed = service.seconds if isinstance(service, Constant) else service
     if not hasattr(fixed, "cdf"):
         return np.array([0.0, fixed]), np.array([0.0, fixed])
-    if latency.mean() == math.inf:
+    if not latency._table.is_complete:
         raise ValueError(f"The service time must have a finite mean, but the tail of {service!r} is too heavy.")
     times, probabilities = latency._table
     areas = np.diff(times) * (1 - (probabilities[1:] + probabilities[:-1]) / 2)

@@ -64,7 +64,7 @@ def _stale_read_probability(
     round_trips = [requests[name] + responses[name].quantile(LEVELS) for name in read.names]
     ends = np.unique(np.concatenate([[0, math.inf], *round_trips]))
     # answered[name][k, e] is the probability that the request takes its k-th quantile and is answered by ends[e].
-    answered = {name: responses[name].cdf(ends - requests[name][:, None]) / len(LEVELS) for name in read.names}
+    answered = {name: responses[name]._table.cdf(ends - requests[name][:, None]) / len(LEVELS) for name in read.names}
 
     total = 0.0
     for quorum, possibly_last in _first_quorums(read):
@@ -74,7 +74,9 @@ def _stale_read_probability(
             continue
         begins = wait_for(write, others).quantile(LEVELS) + after_seconds
         # stale[name][b, e] is the probability of a stale response by ends[e], if the read begins at begins[b].
-        stale = {name: (1 - stored[name].cdf(begins[:, None] + requests[name])) @ answered[name] for name in quorum}
+        stale = {
+            name: (1 - stored[name]._table.cdf(begins[:, None] + requests[name])) @ answered[name] for name in quorum
+        }
         silent = np.prod([1 - answered[name].sum(axis=0) for name in read.names if name not in quorum], axis=0)
         for last in possibly_last:
             earlier = math.prod((stale[name] for name in quorum if name != last), start=silent)
