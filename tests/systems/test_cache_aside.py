@@ -2,15 +2,18 @@
 
 import re
 from collections.abc import Iterator
+from pathlib import Path
 from types import SimpleNamespace
 
 import pytest
 
 from distlib.systems.server import LOOPBACK
 from distlib.systems.valkey import Valkey
-from tests.repository import ROOT, read
+from tests.systems.monday import advice_of, quoted
 
 pytestmark = pytest.mark.labs
+
+CHAPTER = "caching/coherence"
 
 PATIENT = 20
 """A timeout in seconds that a healthy server meets even on a busy machine."""
@@ -18,9 +21,7 @@ PATIENT = 20
 
 @pytest.fixture(scope="module")
 def example() -> SimpleNamespace:
-    cells = read(ROOT / "chapters/caching/coherence.ipynb")["cells"]
-    (monday,) = (text for cell in cells if (text := "".join(cell["source"])).startswith("## On Monday morning"))
-    (code,) = re.findall(r"```python\n(.*?)```", monday, re.DOTALL)
+    (code,) = re.findall(r"```python\n(.*?)```", advice_of(CHAPTER), re.DOTALL)
     names: dict = {}
     exec(code, names)
     return SimpleNamespace(**names)
@@ -104,3 +105,22 @@ def test_a_silent_cache_fails_no_read_and_is_corrected_by_a_retried_invalidation
 
 def test_the_client_never_resends_a_command(cache) -> None:
     assert cache.get_retry().get_retries() == 0
+
+
+@pytest.mark.parametrize(("removes_snapshot", "sold"), [(True, [10, 11]), (False, [9, 9])])
+def test_a_restarted_cache_is_fresh_only_if_its_leftover_snapshot_is_removed(example, removes_snapshot, sold) -> None:
+    settings = dict(quoted(CHAPTER, name).split() for name in ("save ", "appendonly "))
+    with Valkey(settings=settings) as server, example.connect(LOOPBACK, server.port, PATIENT) as cache:
+        example.read(cache, lambda: 9)
+        cache.save()  # a snapshot from before the server had these settings
+        snapshot = Path(cache.config_get("dir")["dir"], quoted(CHAPTER, "dump"))
+
+        def read_after_a_sale_and_a_crash(in_database):
+            assert example.invalidate(cache)
+            server.kill()
+            if removes_snapshot:
+                snapshot.unlink(missing_ok=True)
+            server.start()
+            return example.read(cache, lambda: in_database)
+
+        assert [read_after_a_sale_and_a_crash(10), read_after_a_sale_and_a_crash(11)] == sold

@@ -1,7 +1,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from contextlib import suppress
+from contextlib import ExitStack, suppress
 from pathlib import Path
 
 import pytest
@@ -9,6 +9,7 @@ import pytest
 from distlib.systems.proxy import Proxy
 from distlib.systems.server import wait_until
 from distlib.systems.valkey import Sentinel, Valkey
+from tests.systems.monday import quoted
 
 pytestmark = pytest.mark.labs
 
@@ -98,6 +99,25 @@ def test_wait_on_another_connection_reports_a_replica_that_lacks_the_write() -> 
         assert replica.connect().get("seats") == "9"
 
 
+def test_wait_covers_a_retried_deletion_only_after_a_write_to_a_scratch_key() -> None:
+    with Valkey("primary") as primary, Valkey("replica") as replica, Proxy(primary.port) as network:
+        replica.follow(network.port)
+        first, retry = primary.connect(), primary.connect()
+        retry.set("seats", 9)
+        assert retry.wait(1, 15_000) == 1
+        network.cut()
+        assert (first.delete("seats"), retry.delete("seats")) == (1, 0)
+        assert retry.wait(1, 100) == 1
+        assert replica.connect().get("seats") == "9"
+
+        retry.set("scratch", "")
+        assert retry.wait(1, 100) == 0
+        network.heal()
+        assert retry.wait(1, 15_000) == 1
+        primary.kill()
+        assert replica.connect().get("seats") is None
+
+
 def test_watch_does_not_guard_a_fill_on_another_connection() -> None:
     with Valkey() as server, server.connect().pipeline() as watcher, server.connect().pipeline() as filler:
         watcher.watch("seats")
@@ -157,3 +177,43 @@ def test_a_sentinel_promotes_the_replica_of_a_dead_primary() -> None:
         with Sentinel(primary.port):
             primary.kill()
             wait_until("a new primary", lambda: takes_writes(replica), timeout_seconds=60)
+
+
+def test_the_labs_deployment_keeps_its_pages_through_a_failover_and_the_old_primarys_return() -> None:
+    from redis import ResponseError
+
+    def follows(replica: Valkey, primary: Valkey) -> bool:
+        about = replica.connect().info("replication")
+        return (about.get("master_port"), about.get("master_link_status")) == (primary.port, "up")
+
+    def knows_everyone(sentinel: Sentinel) -> bool:
+        about = sentinel.connect().sentinel_master("primary")
+        return (about["num-slaves"], about["num-other-sentinels"]) == (2, 2)
+
+    settings = dict([quoted("caching/lab_valkey", "min-replicas-to-write").split()])
+    pages = {f"page {number}": "news" for number in range(1000)}
+    with ExitStack() as running:
+        old, first, second = (running.enter_context(Valkey(name, settings)) for name in ("old", "first", "second"))
+        first.follow(old.port)
+        second.follow(old.port)
+        sentinels = [running.enter_context(Sentinel(old.port, down_after_ms=600_000)) for _ in range(3)]
+        wait_until("the sentinels to meet", lambda: all(map(knows_everyone, sentinels)), 120, poll_seconds=0.1)
+        client = old.connect()
+        client.mset(pages)
+        assert client.wait(2, 15_000) == 2
+
+        old.kill()
+        for sentinel in sentinels:
+            # Short timeouts, so that the failover starts soon and a split vote is retried within seconds.
+            for name, value in {"quorum": 2, "failover-timeout": 10_000, "down-after-milliseconds": 2000}.items():
+                sentinel.connect().sentinel_set("primary", name, value)
+        wait_until("the failover", lambda: follows(first, second) or follows(second, first), 180, poll_seconds=0.1)
+        new = second if follows(first, second) else first
+
+        old.start()
+        # Until a sentinel demotes it, the old primary is empty and believes that it is still the primary.
+        with pytest.raises(ResponseError, match=r"NOREPLICAS|read only replica"):
+            old.connect().set("seats", 9)
+        wait_until("the old primary to follow", lambda: follows(old, new), 180, poll_seconds=0.1)
+        for server in (old, first, second):
+            assert set(server.connect().keys()) == set(pages)
