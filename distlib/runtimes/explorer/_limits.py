@@ -19,3 +19,5 @@ class Limit(Enum):
     VIEW = "view"
     """The search for a fair cycle finished, but `view` merged some of its states."""
     STOP_AT_VIOLATION = "stop_at_violation"
+    DECIDED = "decided"
+    """Every invariant had a counterexample and every `sometimes` claim a witness. No argument sets this limit."""

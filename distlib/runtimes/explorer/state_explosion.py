@@ -6,6 +6,7 @@ from collections import Counter
 from dataclasses import fields, is_dataclass
 
 from distlib.node import words
+from distlib.runtimes.explorer._hidden_state import key_for
 from distlib.runtimes.explorer.state_space import Space
 from distlib.runtimes.trace import Kind
 from distlib.runtimes.validation import join
@@ -30,14 +31,14 @@ def what_is_many(space: Space, *, _suggests_timers: bool = True) -> tuple[str, s
 def _largest_field(space: Space) -> tuple[str, bool]:
     """Describe the field that gained the most new values late in the search, and return whether it gained any."""
     counts: dict[str, tuple[int, int]] = {}
+    key = key_for(space.rules)  # Like the search, it tells values apart even by parts that `==` ignores.
     for name, local_states in zip(space.names, space.local_states, strict=True):
         nodes = [local.node for local in local_states.values if local.node is not None]
         for field in fields(nodes[0]) if nodes and is_dataclass(nodes[0]) else ():
-            if field.compare:
-                values = [getattr(node, field.name, None) for node in nodes]
-                # Local states are stored in order of discovery, and a bounded field usually takes all its values early.
-                early, every = len(set(values[: len(values) * 3 // 4])), len(set(values))
-                counts[f"`{field.name}` of {name}"] = (every - early, every)
+            values = [key(getattr(node, field.name, None)) for node in nodes]
+            # Local states are stored in order of discovery, and a bounded field usually takes all its values early.
+            early, every = len(set(values[: len(values) * 3 // 4])), len(set(values))
+            counts[f"`{field.name}` of {name}"] = (every - early, every)
     name = max(counts, key=counts.__getitem__, default="")
     late, every = counts.get(name, (0, 0))
     return f"{name} takes {every:,} values" if name else "", late > 0
