@@ -9,16 +9,21 @@ from __future__ import annotations
 
 import ast
 from collections.abc import Container, Mapping
+from copy import copy
 from functools import lru_cache
 from types import CodeType, FunctionType
 from typing import Any, cast
 
 from distlib.node import World
+from distlib.runtimes._free_loops import RECEIVERS, elements_for
 from distlib.runtimes._set_order import Orders, ordered
 from distlib.runtimes._source import compile_like, definition_of, quote
 
-_PLACEHOLDER = "<ordered>"
-"""The string that stands for `ordered` until a twin has been compiled."""
+_HELPERS = {"<ordered>": ordered, "<elements_for>": elements_for, "<set of a twin>": set}
+"""The strings that stand for these functions until a twin has been compiled."""
+_RECEIVERS = {each.__name__ for each in RECEIVERS}
+_READERS = _RECEIVERS | {"abs", "bool", "isinstance", "range", "tuple"}
+"""The built-in functions that change none of their arguments, and call none unless it is given as a keyword."""
 
 
 class OwnSets(Orders):
@@ -54,7 +59,7 @@ class OwnSets(Orders):
             quote(code, line)
             for loop, line in self.loops
             for code, twin in self.twins.values()
-            if loop is twin or loop in twin.co_consts
+            if _is_inside(loop, twin)
         )
         return [*dict.fromkeys(lines)]
 
@@ -70,6 +75,10 @@ class OrderedWorld(World):
         if name in ("of", "in_flight_of"):
             return lambda kind: [*map(ordered, part(kind))]
         return {key: ordered(each) for key, each in part.items()} if isinstance(part, Mapping) else ordered(part)
+
+
+def _is_inside(code: CodeType, outer: Any) -> bool:
+    return code is outer or any(_is_inside(code, each) for each in getattr(outer, "co_consts", ()))
 
 
 @lru_cache(maxsize=5_000)
@@ -88,12 +97,50 @@ class _Wrapping(ast.NodeTransformer):
         if isinstance(node, ast.pattern):  # Its names aren't expressions.
             return node
         self._harmless.update(_harmless_parts(node))
+        is_received = _is_received(node)
+        only_reads = is_received and all(map(_only_reads, ast.walk(node)))
+        receiver = copy(node.func) if is_received and isinstance(node, ast.Call) else ast.Constant("<set of a twin>")
         self.generic_visit(node)
+        if is_received and isinstance(node, ast.Call):
+            node.args = [_elements(receiver, node.args[0], only_reads)]
+        elif is_received:
+            listed = ast.copy_location(ast.ListComp(node.elt, node.generators), node)
+            node = ast.copy_location(ast.Set([ast.Starred(_elements(receiver, listed, only_reads), ast.Load())]), node)
         is_read = isinstance(node, ast.Name | ast.Attribute | ast.Subscript) and isinstance(node.ctx, ast.Load)
         if node in self._harmless or not (is_read or isinstance(node, ast.Call | ast.Set | ast.SetComp | ast.BinOp)):
             return node
-        wrapper = ast.Attribute(ast.Constant(_PLACEHOLDER), "__call__", ast.Load())
-        return ast.copy_location(ast.Call(wrapper, [node], []), node)
+        return ast.copy_location(_call("<ordered>", node), node)
+
+
+def _call(helper: str, *arguments: ast.expr) -> ast.Call:
+    return ast.Call(ast.Attribute(ast.Constant(helper), "__call__", ast.Load()), [*arguments], [])
+
+
+def _is_received(node: ast.AST) -> bool:
+    """Return whether a node hands the elements of a comprehension straight to a set, or to one of the `RECEIVERS`."""
+    match node:
+        case ast.Call(ast.Name(name), [ast.GeneratorExp() | ast.ListComp()], keywords):
+            is_fit = name in _RECEIVERS and all(each.arg in ("default", "reverse") for each in keywords)
+        case _:
+            is_fit = isinstance(node, ast.SetComp)
+    # `_elements` moves the comprehension into a lambda, where `:=` and `super()` would mean something else.
+    return is_fit and not any(type(each) is ast.NamedExpr or vars(each).get("id") == "super" for each in ast.walk(node))
+
+
+def _only_reads(node: ast.AST) -> bool:
+    return not isinstance(node, ast.Call) or (getattr(node.func, "id", "") in _READERS and not node.keywords)
+
+
+def _elements(receiver: ast.expr, comprehension: Any, only_reads: bool) -> ast.expr:
+    """Return the call of `elements_for` that replaces a comprehension."""
+    loops = comprehension.generators
+    source, loops[0].iter = loops[0].iter, ast.Name(".source", ast.Load())  # No variable can have such a name.
+    for loop in loops:
+        loop.iter = ast.copy_location(ast.Call(ast.Name(".loop", ast.Load()), [loop.iter], []), comprehension)
+    parameters = ast.arguments([], [ast.arg(".source"), ast.arg(".loop")], None, [], [], None, [])
+    function = ast.Lambda(parameters, comprehension)
+    call = _call("<elements_for>", receiver, source, function, ast.Constant(len(loops) > 1), ast.Constant(only_reads))
+    return ast.copy_location(call, comprehension)
 
 
 def _harmless_parts(node: ast.AST) -> list[ast.expr]:
@@ -119,7 +166,7 @@ def _harmless_parts(node: ast.AST) -> list[ast.expr]:
 
 
 def _with_wrapper(constant: Any) -> Any:
-    """Replace the placeholder in a code object and in those inside it."""
+    """Replace the placeholders in a code object and in those inside it."""
     if isinstance(constant, CodeType):
         return constant.replace(co_consts=tuple(map(_with_wrapper, constant.co_consts)))
-    return ordered if isinstance(constant, str) and constant == _PLACEHOLDER else constant
+    return _HELPERS.get(constant, constant) if isinstance(constant, str) else constant

@@ -11,8 +11,9 @@ from itertools import chain
 
 import pytest
 
-from distlib import Timing, explain, explore, simulate
-from distlib.node import Node, Save, Send
+from distlib import Timing, explain, explore, simulate, stress
+from distlib.node import Node, Save, Send, SetTimer
+from distlib.runtimes._values_only.rule import ValuesOnly
 from tests.compiling import with_source
 from tests.repository import ROOT
 
@@ -269,3 +270,159 @@ def test_the_warning_appears_under_every_hash_seed():
     )
     for seed in "1234":
         subprocess.run([sys.executable, "-c", program], cwd=ROOT, env=os.environ | {"PYTHONHASHSEED": seed}, check=True)
+
+
+def calls_of(expression, peers=frozenset(PEERS)):
+    """Return how often a function of a set is called while its orders are tried."""
+    function = eval(with_source(f"lambda peers, seen={{'ann'}}: {expression}", "eval"))
+    with ValuesOnly() as values:
+        values.own_sets.add(function)
+        values.own_sets.put_in_place()
+        results = values.own_sets.results(function, peers)
+    assert results[0] == function(peers)
+    return len(results)
+
+
+@pytest.mark.parametrize(
+    "expression",
+    [
+        "{peer.upper() for peer in peers}",
+        "{len(peer) % 2 + (peer == 'ann') for peer in peers}",
+        "any(peer in seen for peer in peers)",
+        "all(one == other for one in peers for other in peers)",
+        "all(any(one < other for other in peers) for one in peers)",
+        "len([peer for peer in peers if peer > 'b'])",
+        "sum(peer > 'b' for peer in peers)",
+        "frozenset(peer[0] for peer in peers)",
+        "max((peer[1] for peer in peers), default='')",
+    ],
+)
+def test_a_loop_whose_order_cannot_matter_is_tried_in_one_order(expression):
+    assert calls_of(expression) == 1
+
+
+def first_seen():
+    seen = []
+    return frozenset({peer for peer in {*PEERS} if not seen and not seen.append(peer)})
+
+
+def first_numbered():
+    numbers = iter(range(3))
+    return frozenset((peer, next(numbers)) for peer in {*PEERS})
+
+
+def first_found():
+    left = iter(PEERS)
+    return all(peer in left for peer in {*PEERS})
+
+
+def last_assigned():
+    any(last := peer for peer in {*PEERS})
+    return last
+
+
+@pytest.mark.parametrize(
+    "pick",
+    [
+        first_seen,
+        first_numbered,
+        first_found,
+        last_assigned,
+        lambda: next(iter({peer.upper() for peer in {*PEERS}})),
+        lambda: next(iter({8 * PEERS.index(peer) for peer in {*PEERS}})),
+        lambda: frozenset({True if peer == "ann" else 1 for peer in {*PEERS}}),
+        lambda: max(True if peer == "ann" else 1 for peer in {*PEERS}),
+        lambda: max((peer for peer in {*PEERS}), key=len),
+        lambda: sum(((peer,) for peer in {*PEERS}), ()),
+        lambda: sum((1e308, 1e308, -1e308)[PEERS.index(peer)] for peer in {*PEERS}),
+        lambda: any(next(iter(pair)) == "ann" for pair in {frozenset(PEERS[:2]), frozenset(PEERS[1:])}),
+        lambda: any(one == "ann" for one, _ in {frozenset(PEERS[:2]), frozenset(PEERS[1:])}),
+    ],
+)
+def test_a_loop_that_only_seems_to_ignore_its_order_is_refused(pick):
+    with pytest.raises(TypeError, match="must be deterministic"):
+        explore(cluster(lambda node: (replace(node, first=pick()), ())))
+
+
+def test_an_error_that_an_early_exit_hides_in_some_orders_is_found():
+    def start(node):
+        return replace(node, first=any({"ann": 1, "ben": 1}[peer] for peer in node.peers)), ()
+
+    with pytest.raises(KeyError, match="cat"):
+        explore(cluster(start))
+
+
+@dataclass(frozen=True)
+class PicksAfterwards(Listener):
+    peers: frozenset = frozenset(PEERS)
+    leader: str = ""
+
+    def __post_init__(self):
+        if not self.leader:
+            object.__setattr__(self, "leader", next(iter(self.peers)))
+
+
+@dataclass(frozen=True)
+class PicksByDefault(Listener):
+    leader: str = field(default_factory=lambda: max({*PEERS}, key=len))
+
+
+@dataclass(frozen=True)
+class HasSettings(Listener):
+    settings: PicksByDefault
+
+
+@pytest.mark.parametrize("node", [PicksAfterwards(), PicksByDefault(), HasSettings(PicksByDefault())])
+@pytest.mark.parametrize("search", [explore, explain, stress])
+def test_a_constructor_that_picks_from_a_set_is_refused(search, node):
+    with pytest.raises(TypeError, match=r"The constructor of Picks\w+ must be deterministic"):
+        search({"a": node}, always={"true": lambda world: True})
+
+
+def test_a_constructor_that_sorts_is_accepted_and_prints_nothing_more(capsys):
+    @dataclass(frozen=True)
+    class Sorts(PicksAfterwards):
+        def __post_init__(self):
+            print("built")
+            object.__setattr__(self, "leader", min(self.peers))
+
+    assert explore({"a": Sorts()})
+    assert capsys.readouterr().out == "built\n"
+
+
+@dataclass(frozen=True)
+class PicksLate(Node):
+    ticks: int = 0
+    leader: str = ""
+
+    def on_start(self, saved):
+        return self, (SetTimer("tick", 1),)
+
+    def on_timer(self, tick):
+        leader = max({*PEERS}, key=len) if self.ticks == 150 else self.leader
+        return replace(self, ticks=self.ticks + 1, leader=leader), (SetTimer("tick", 1),) * (self.ticks < 200)
+
+
+def test_stress_finds_a_step_that_picks_from_a_set_late_in_a_run():
+    found = stress({"a": PicksLate()}, runs=30)
+    assert not found
+    assert "PicksLate.on_timer must be deterministic" in str(found.error)
+
+
+@pytest.mark.parametrize("option", ["always", "sometimes", "eventually"])
+def test_stress_refuses_a_claim_that_the_order_of_a_set_decides_and_gives_it_its_code_back(option):
+    def picked(world):
+        return {*world.nodes}.pop() != "ann"
+
+    code = picked.__code__
+    with pytest.raises(TypeError, match="depends on the order of a set"):
+        stress(cluster(saving), runs=1, **{option: picked})
+    assert picked.__code__ is code
+
+
+def test_stress_warns_about_an_unordered_broadcast_where_explore_does():
+    nodes, options = cluster(BROADCASTS["a field"]), {"always": {"true": lambda world: True}, "runs": 2}
+    assert stress(nodes, **options)
+    found = stress(nodes, crashes={"sender": 1}, **options)
+    assert not found
+    assert "Sender.on_start returns its effects in the order of a set" in str(found)

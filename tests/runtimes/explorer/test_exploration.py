@@ -378,8 +378,9 @@ def test_a_predicate_may_use_a_modified_copy_of_the_world() -> None:
 
 
 def test_stopping_at_a_violation_leaves_the_rest_unexplored() -> None:
-    whole = explore(two_phase(3), messages="set", always={"nobody commits": nobody_commits})
-    stopped = explore(two_phase(3), messages="set", always={"nobody commits": nobody_commits}, stop_at_violation=True)
+    always = {"nobody commits": nobody_commits, "true": lambda world: True}
+    whole = explore(two_phase(3), messages="set", always=always)
+    stopped = explore(two_phase(3), messages="set", always=always, stop_at_violation=True)
     assert whole.verdict is stopped.verdict is Verdict.VIOLATED
     assert stopped.states < whole.states == 288
     assert list(stopped.violations["nobody commits"]) == list(whole.violations["nobody commits"])

@@ -155,7 +155,7 @@ def test_a_crash_budget_is_either_shared_or_per_node() -> None:
 
 def test_restarts_can_be_fewer_than_crashes() -> None:
     def restarts(limit: int | None) -> int:
-        exploration = explore_once(keeping(True), crashes={"keeper": 2}, restarts=limit, sometimes={"kept": kept_twice})
+        exploration = explore_once(keeping(True), crashes={"keeper": 2}, restarts=limit)
         return exploration.states
 
     assert restarts(0) < restarts(1) < restarts(2) <= restarts(None)
