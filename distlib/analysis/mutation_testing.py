@@ -214,7 +214,8 @@ def leave_out(nodes: Mapping[str, AnyNode], **options: Any) -> Omissions:
     if options.get("symmetry"):
         raise ValueError("`leave_out` doesn't support `symmetry`, because a mutant needn't be symmetric. Omit it")
     # The mutants' limit depends on the number of states, so an invariant has to keep this search from stopping early.
-    whole = explore(nodes, **options | {"always": options.get("always") or {"nothing raises": lambda world: True}})
+    may_stop_early = options.get("sometimes") and not options.get("always")
+    whole = explore(nodes, **options | ({"always": {"true": lambda world: True}} if may_stop_early else {}))
     # A warning is no obstacle here, since the mutants will show whether a claim is vacuous.
     if whole.stopped_by not in (None, Limit.WITHIN) or whole.violations or whole.stuck or whole.unwitnessed:
         whole.require_holds()

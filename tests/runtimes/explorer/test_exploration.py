@@ -583,7 +583,8 @@ def test_the_verdict_is_printed_in_full_sentences() -> None:
     broken = explore(keeping(False), crashes=1, always={"kept": kept_if_answered})
     assert f"{broken}" == '"kept" fails after 2 steps.'
     assert str(broken) == repr(broken)
-    assert str(broken).startswith(f"{broken}\nThe run ended in this state:\n  keeper")
+    early = "The search stopped early, because it had nothing left to decide."
+    assert str(broken).startswith(f"{broken}\n{early}\nThe run ended in this state:\n  keeper")
     stuck = explore_once(keeping(True), losses=1, eventually_possible={"answered": answered})
     assert f"{stuck}" == '"answered" is out of reach after 1 step.'
     held = explore(keeping(True), crashes={"keeper": 1}, always={"kept": kept_if_answered}, sometimes={"end": answered})
