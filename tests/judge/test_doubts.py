@@ -73,6 +73,7 @@ CLEAR = {
     "an outcome too": (spans("value,status,outcome", "write,1,ok,ok", "write,2,ok,fail", "read,2,ok,ok"), 1),
     "a set as Python prints it": (spans("value", "add,1", "add,2", 'read,"{2, 1}"'), 0),
     "results are IDs": (results("write,1,abc", "write,2,bed", "write,3,fed", "read,-,3"), 0),
+    "appends follow a write": (spans("value", "put,ab", "append,cd", "get,abcd"), 0),
     "appends spell an error": (spans("value", "append,err", "append,or", "append,s", "read,error"), 1),
     "status codes": (spans("value,status", "read,,404", "write,1,200", "write,2,409", "read,2,200"), 1),
     "codes as results": (results("write,1,200", "write,2,503", "read,1,200", "read,,500"), 0),

@@ -49,6 +49,7 @@ CLOCKS = {
     "start,latency_ms": lambda row: (stamp(row["began"], "microseconds"), int(row["took"] * 1e3)),
     "end,took": lambda row: (stamp(row["began"] + row["took"]) + "000", f"{row['took'] * 1e3:.3f}ms"),
     "start,elapsed_ms": lambda row: (1_740_000_000_000 + round(row["began"] * 1e3), int(row["took"] * 1e3)),
+    "began,ended": lambda row: (stamp(row["began"]), stamp(row["began"] + row["took"], "microseconds")),
     "start,end": lambda row: (stamp(row["began"], "microseconds"), stamp(row["began"] + row["took"])),
 }
 

@@ -29,8 +29,8 @@ def decide_outcomes(records: Sequence[Record], initial: Any, choices: Choices) -
     statuses = _statuses_among_results(updates, written, choices)
     shapes = {_shape(value) for value in written if type(value) is str}
     spelt = group_spellings(written)
-    pieces = tuple({one.asked for one in updates if one.f == "append" and type(one.asked) is str} - {""})
-    pieces += (initial,) if pieces and type(initial) is str else ()
+    beginnings = {initial, *(one.asked for one in updates)} if any(one.f == "append" for one in updates) else set()
+    pieces = tuple(text for text in beginnings if text and type(text) is str)
     are_stated = 2 * sum(map(_has_status, records)) > len(records)
     has_deletes = any(record.f == "remove" for record in updates)
     is_one_success = any(record.f == "write" and record.got == 1 != record.asked for record in updates)

@@ -51,6 +51,11 @@ def is_rounded(line: int, time: Time, tick: Decimal, is_evident: bool, choices: 
     return choices.allows("clock", "rounded", question)
 
 
+def rounded_down(time: Any, tick: Decimal) -> Any:
+    """Return a time as a coarser clock would show it. A date still prints as it was written."""
+    return time.later(-int(time % tick)) if isinstance(time, Moment) else time - time % tick
+
+
 class _Computed(Moment):
     """A time that isn't in the file. It prints in the zone and with the digits of the `stamp` that it came from."""
 

@@ -15,7 +15,7 @@ from distlib._reading.doubts import Choices, Doubt
 from distlib._reading.times import Cells, Moment, Time, unit_in, unix_unit
 from distlib._time_units import SECONDS
 from distlib.judge.reading import Rows
-from distlib.judge.reading.precision import is_rounded, shifted, tick_of, unit_of
+from distlib.judge.reading.precision import is_rounded, rounded_down, shifted, tick_of, unit_of
 from distlib.judge.reading.values import as_number
 from distlib.judge.reading.words import meaning_of
 
@@ -93,9 +93,10 @@ def _with_ends(cells: Cells, ends: dict[int, tuple[int, Any]], sources: dict[str
     start_tick = tick_of(starts)
     if late and start_tick != end_tick and (isinstance(starts[0], Moment) or unix_unit(starts[0])):
         tick = max(start_tick, end_tick)
-        is_evident = any(end < starts[at] for at, end in zip(ends, late, strict=True))
+        # Rounding the ends down to the starts' tick can't change which operations precede which.
+        is_evident = tick == start_tick or any(end < starts[at] for at, end in zip(ends, late, strict=True))
         if is_rounded(cells[0][0], starts[0], tick, is_evident, choices):
-            starts, late = ([shifted(time, -(time % tick)) for time in column] for column in (starts, late))
+            starts, late = ([rounded_down(time, tick) for time in column] for column in (starts, late))
     return starts, dict(zip(ends, late, strict=True))
 
 
