@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Hashable, Iterator, Sequence
 from dataclasses import replace
+from itertools import pairwise
 from shlex import quote
 from typing import Any, NamedTuple
 
@@ -91,32 +92,42 @@ def _could_be_key(
     entries = Counter(record.call.get(column) for record in records)
     if None in entries or not 1 < len(entries) < max(3, len(records)) or _is_revision(column, records):
         return False
-    updated = {record.call[column] for record in records if record.f not in READS}
-    if len(updated) < 2 and len(records) > FEW_ROWS:
+    if len({record.call[column] for record in records if record.f not in READS}) < 2 and len(records) > FEW_ROWS:
         return False
-    ((commonest, _),) = entries.most_common(1)
-    written = {call.arguments[-1] for _, call, _, _ in together if call.arguments}
-    latest: dict[Hashable, Hashable] = {}
-    strays: Counter[Hashable] = Counter()  # the results that came from another group
-    explained = agreeing = changes = 0
-    for whole, (record, call, state, fits) in zip(
-        together, _replay([step[:2] for step in together], model, column), strict=True
-    ):
-        entry = record.call[column]
-        changes += latest.get(record.key, entry) != entry
-        latest[record.key] = entry
-        if is_checked(call.operation) and fits:
-            explained += not whole.fits
-            agreeing += entry != commonest
-        elif is_checked(call.operation) and (whole.fits or (state is None and call.seen in written)):
-            strays[record.key, entry, call.seen] += 1
+    apart = [*_replay([step[:2] for step in together], model, column)]
+    results = [(whole, part) for whole, part in zip(together, apart, strict=True) if is_checked(part.call.operation)]
+    agreeing = [part.record.call[column] for _, part in results if part.fits]
+    explained = sum(part.fits and not whole.fits for whole, part in results)
+    strays = _strays(column, results, records)
     # Agreement says little in a column that is almost constant, like an attempt, or that seldom changes, like a term.
-    allowed = 2 * explained + min(agreeing / 2, changes / 4)
+    unusual = len(agreeing) - agreeing.count(entries.most_common(1)[0][0])
+    allowed = 2 * explained + min(unusual / 2, _changes(column, together) / 4)
     if not verdict.witness:
         return strays.total() <= allowed
     outcomes = {(record.call[column], record.outcome) for record in records}
-    follows_outcome = len(outcomes) == len(entries) == len({outcome for _, outcome in outcomes})
-    return not follows_outcome and (len(strays) == 1 or 0 < strays.total() <= 1 + allowed)
+    if len(agreeing) == len(results) or len(outcomes) == len(entries) == len({outcome for _, outcome in outcomes}):
+        return False  # The column wouldn't change the verdict, or only repeats the outcome.
+    do_most_agree = len(records) <= 2 * FEW_ROWS and unusual > 0 and len(agreeing) > strays.total()
+    return do_most_agree or len(strays) <= 1 or strays.total() <= 1 + allowed
+
+
+def _strays(column: str, results: Sequence[tuple[_Step, _Step]], records: Sequence[Record]) -> Counter[Hashable]:
+    """Count the results that came from another entry of the column, given the replays without it and with it."""
+    writes = Counter((one.key, one.call[column], one.asked) for one in records if one.f == "write")
+    written = {value for _, _, value in writes} - {None}
+    strays: Counter[Hashable] = Counter()
+    for whole, (record, call, state, fits) in results:
+        result = record.key, record.call[column], call.seen
+        is_stale = writes[result] == 1  # A value that is written again and again says nothing about its entry.
+        if not fits and not is_stale and (whole.fits or (state is None and call.seen in written)):
+            strays[result] += 1
+    return strays
+
+
+def _changes(column: str, steps: Sequence[_Step]) -> int:
+    """Count the operations whose entry differs from that of the previous operation on their key."""
+    records = sorted((step.record for step in steps), key=lambda record: str(record.key))
+    return sum(one.key == later.key and one.call[column] != later.call[column] for one, later in pairwise(records))
 
 
 def _is_revision(column: str, records: Sequence[Record]) -> bool:
@@ -131,7 +142,8 @@ def _conditional_write(column: str, steps: Sequence[_Step]) -> Record | None:
     """Return a write that replaced a value, although the column may forbid that as Redis's NX does."""
     marked = [step for step in steps if _is_marked(step.record, column)]
     cells = {step.record.call[column] for step in marked}
-    if len(cells) != 1 or any(step.record.f != "write" for step in marked):
+    is_quantity = any(type(cell) is int and cell != 1 for cell in cells)  # such as a time to live
+    if len(cells) != 1 or is_quantity or any(step.record.f != "write" for step in marked):
         return None
     strays = [step.record for step in marked if step.state is not None]
     agreeing = len(marked) - len(strays)

@@ -57,6 +57,7 @@ CLEAR = {
         spans("caller,value,err", "set,go:41,1,", "set,go:41,2,", "set,go:44,3,timeout", "get,go:41,3,"),
         0,
     ),
+    "a time to live": (spans("value,ttl", "put,1,60", "put,2,60", "get,2,"), 0),
     "psql's booleans": (spans("expected,value,success", "write,,0,t", "cas,0,1,t", "cas,0,2,t"), 1),
     "t and f as values": (results("write,t,", "write,f,", "read,,f"), 0),
     "ETags that recur with their values": (results(*ETAGS), 0),
@@ -205,6 +206,13 @@ IN_DOUBT = {
         )
         for name in ("address", "index", "node", "ticket", "session")
     },
+    "a key with several stale reads": (
+        spans(
+            "address,value", *(row for n in range(9) for row in (f"put,x,{n}", "put,x,99", f"put,y,{n}", f"get,x,{n}"))
+        ),
+        2,
+        {"--column key=address": 1, "--ignore address": 0},
+    ),
     "a status called http": (
         spans("value,http", "put,1,200", "put,2,409", "get,2,200"),
         2,
