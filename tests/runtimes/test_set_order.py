@@ -404,7 +404,7 @@ class PicksLate(Node):
 
 
 def test_stress_finds_a_step_that_picks_from_a_set_late_in_a_run():
-    found = stress({"a": PicksLate()}, runs=30)
+    found = stress({"a": PicksLate()})
     assert not found
     assert "PicksLate.on_timer must be deterministic" in str(found.error)
 
