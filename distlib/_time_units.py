@@ -12,7 +12,7 @@ SECONDS: Final = {
         ("s sec secs second seconds sekunden secondes segundos 秒", 1.0),
         ("m min mins minute minutes minuten minutos 分钟 分", 60.0),
         ("h hr hrs hour hours std stunden heures horas 小时", 3600.0),
-        ("d day days 天", 86400.0),
+        ("d day days tage jours días dias 天", 86400.0),
         ("w wk week weeks", 7 * 86400.0),
         ("mo month months", _YEAR_SECONDS / 12),
         ("y yr year years", _YEAR_SECONDS),

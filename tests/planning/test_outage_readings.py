@@ -161,6 +161,7 @@ DOUBTFUL = {
     "no unit": ("host,start,duration; a,@10,60; b,@10,120", "Row 2: The duration '60' has no unit", [1, 60, 3600]),
     "hours or minutes": ("host,start,duration; a,@10,2:00; b,@10,3:00", "no unit", [120, 2]),
     "a length in parts": ("host,start,days,hours; a,@10,1,2; b,@10,2,3", "sum of the columns", [1560, 120]),
+    "parts in German": ("Rechner,Beginn,Tage,Dauer (Std.); a,@10,1,2; b,@10,2,3", "sum of the columns", [1560, 120]),
     "minutes beside hours": ("host,start,hours,min; a,@10,1,30; b,@10,2,", "sum of the columns", [90, 60]),
     "days beside a clock": ("host,start,duration,days; a,@10,2:00:00,1; b,@10,3:00:00,1", "sum of", [1560, 120]),
     "parts with short headings": ("host,start,d,h; a,@10,1,2; b,@10,2,1", "No heading", [1560, 1440, 60]),
