@@ -76,7 +76,7 @@ def test_a_long_check_reports_its_progress(
     file: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
     monkeypatch.setattr(command, "SECONDS_BETWEEN", 0)
-    rows = [f"a,write,{n},{n},{n}.5" for n in range(2_500)]
+    rows = [*(f"a,write,{n},{n},{n}.5" for n in range(2_499)), "a,read,2498,2499,2499.5"]
     file.write_text("\n".join(["process,f,value,start,end", *rows]), encoding="utf-8")
     assert main([str(file)]) == 0
     assert "850 of 2,500 operations linearized" in capsys.readouterr().err
