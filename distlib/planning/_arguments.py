@@ -21,8 +21,10 @@ def numbers(name: str, value: Any, expected: str, least: Any, most: Any, *, whol
     items = np.asarray(value)
     if items.dtype.kind in "iuf" or all(isinstance(item, Real) and not isinstance(item, bool) for item in items.flat):
         floats = items.astype(float)
-        if np.all((least <= floats) & (floats <= most) & ((floats == floats.round()) | (not whole))):
+        is_valid = (least <= floats) & (floats <= most) & ((floats == floats.round()) | (not whole))
+        if is_valid.all():
             return floats.astype(int) if whole else floats
+        value = np.broadcast_to(items, is_valid.shape)[~is_valid][0]
     raise ValueError(f"`{name}` must be {expected}, got {_shown(value)}.")
 
 

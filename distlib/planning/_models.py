@@ -127,6 +127,9 @@ def availability(
     in a list, pass a numpy array, a pandas Series or a range. Arrays broadcast together, and the result is then a plain
     array of fractions. A year has 525,960 minutes.
 
+    The time without a quorum is exact. The number of failovers is a first-order estimate, whose relative error is
+    about the fraction of the time that a replica is down: for five replicas, it is 1 % too low at ``up=0.99``.
+
     Parameters
     ----------
     replicas : int or list of int

@@ -230,3 +230,8 @@ assert distlib.availability(1, up=0.5) == 0.5
 assert distlib.planning.availability.HOURS_PER_YEAR == 8766
 """
     subprocess.run([sys.executable, "-c", code], cwd=ROOT, check=True)
+
+
+def test_a_refused_sweep_names_the_value_that_is_out_of_range():
+    with pytest.raises(ValueError, match=r"got 129\.$"):
+        availability(np.arange(1, 201), up=0.99)
