@@ -82,9 +82,7 @@ def test_a_shared_game_stays_in_the_other_language_and_gives_way_to_the_readers_
 
 
 def follow_a_link_and_go_back(tab):
-    tab.part(
-        "article"
-    ).do("""
+    tab.part("article").do("""
       const moved = () => new Promise((wake) => addEventListener("hashchange", wake, { once: true }));
       location.hash = place.querySelector("section").id;
       await moved();
