@@ -18,6 +18,7 @@ pytestmark = pytest.mark.labs
 CELLS = read(ROOT / "chapters/fault_tolerance/recovery_points.ipynb")["cells"]
 ADVICE = "".join("".join(cell["source"]) for cell in CELLS)
 (STAY_OUT,) = re.findall(r"add `(.*?)` to the end of its `postgresql.auto.conf`", ADVICE)
+(NO_WORKERS,) = re.findall(r"unless you set `(\w+)` to 0", ADVICE)
 (STOP_BEFORE_MISTAKE,) = re.findall(r"(?s)```ini\n(.*?)```", ADVICE)
 (MOVE_BACK,) = re.findall(r"(?s)```sh\n(.*?)```", ADVICE)
 
@@ -130,7 +131,15 @@ def test_a_second_restore_has_a_replacements_writes_only_if_it_archived_from_the
     assert names(billing.restore()) == expected
 
 
-def test_a_dropped_table_comes_back_with_its_sequence_and_survives_the_next_restore(billing):
+@pytest.mark.parametrize("is_partitioned", [False, True], ids=["plain", "partitioned"])
+def test_a_dropped_table_comes_back_with_its_sequence_and_survives_the_next_restore(billing, is_partitioned):
+    if is_partitioned:
+        billing.old.execute(
+            "ALTER TABLE accounts RENAME TO every_account",
+            "CREATE TABLE accounts (id serial, name text) PARTITION BY RANGE (id)",
+            "ALTER TABLE accounts ATTACH PARTITION every_account DEFAULT",
+            "SELECT nextval(pg_get_serial_sequence('accounts', 'id'))",  # Ann has the first number.
+        )
     insert(billing.old, "accounts", "Bob")
     billing.old.execute("DROP TABLE accounts")
     insert(billing.old, "invoices", "after the mistake")
@@ -158,3 +167,28 @@ def test_switching_over_to_the_copy_issues_a_number_twice(billing):
     copy.execute("INSERT INTO invoices VALUES (%s, %s)", parameters=row)
     insert(copy, "invoices", "after the switch")
     assert [number for number, _ in rows(copy, "invoices")] == [1, 1]
+
+
+@pytest.mark.parametrize(("settings", "expected"), [(f"{NO_WORKERS} = 0", ["Bob"]), ("", [])], ids=["0", "default"])
+def test_the_real_server_gets_its_subscribed_rows_only_if_the_copy_has_no_workers(billing, settings, expected):
+    shop = billing.stack.enter_context(Postgres("shop", in_memory=True))
+    shop.execute("ALTER SYSTEM SET wal_level = logical", "CREATE TABLE invoices (id serial, name text)")
+    shop.stop()
+    shop.start()
+    shop.execute("CREATE PUBLICATION sales FOR TABLE invoices")
+    options = "WITH (copy_data = false)"
+    billing.old.execute(f"CREATE SUBSCRIPTION sales CONNECTION '{address(shop)}' PUBLICATION sales {options}")
+    billing.archive_log(billing.old)
+    billing.old.stop()
+
+    drill = billing.restore(f"{STAY_OUT}\n{settings}")
+    insert(shop, "invoices", "Bob")
+    if not settings:
+        ((position,),) = shop.execute("SELECT pg_current_wal_lsn()")
+        is_consumed = f"SELECT confirmed_flush_lsn >= '{position}' FROM pg_replication_slots"
+        wait_until("the copy to consume the row", lambda: shop.execute(is_consumed) == [(True,)], 120, 0.1)
+    drill.stop()
+    billing.old.start()
+    insert(shop, "invoices", "Cat")
+    wait_until("the next row", lambda: (2, "Cat") in rows(billing.old, "invoices"), 120, 0.1)
+    assert [name for _, name in rows(billing.old, "invoices")] == [*expected, "Cat"]
