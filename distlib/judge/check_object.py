@@ -17,7 +17,7 @@ from distlib.judge.objects import ANYTHING, Model, by_key, exact, register
 from distlib.judge.reading.operations import Record
 from distlib.judge.reading.words import READS
 from distlib.judge.recognise import OBJECTS, as_amount, as_operations
-from distlib.judge.returns import with_returns
+from distlib.judge.returns import with_conditions, with_returns
 from distlib.node import Outcome
 
 UNSTATED: Final = ...
@@ -31,6 +31,8 @@ def check_object(
     operations = as_operations(records, choices)
     if not any(one.outcome is Outcome.OK and one.result is not UNSEEN for one in operations):
         raise ValueError("no operation completed with a known result and an end, so there is nothing to check")
+    if kind == "register":
+        operations = with_conditions(records, operations, choices)
     readings = with_returns(records, operations, kind, choices)
 
     def check(initial: Any) -> tuple[Verdict, list[Operation], str]:

@@ -27,7 +27,7 @@ from distlib.judge.recognise import (
     refuse_unread_values,
     separate_keys,
 )
-from distlib.judge.replay import with_other_columns
+from distlib.judge.replay import in_conflict, with_other_columns
 from distlib.judge.report import Judged
 from distlib.judge.returns import is_checked, refuse_dropped_results
 from distlib.node import Outcome
@@ -174,7 +174,7 @@ def judge(
 def _strictly_and_leniently(
     check: Callable[[Choices], Judged], choices: Choices, most_readings: int
 ) -> tuple[Judged, Hashable]:
-    """Return the verdict and its essence. If lenient answers would change that, ask the questions that matter."""
+    """Return the verdict, and what other readings must share with it. Ask if lenient answers would change it."""
 
     def verdict_if(strict: set[Hashable] | None) -> tuple[Judged, Hashable]:
         choices.strict = strict
@@ -183,10 +183,10 @@ def _strictly_and_leniently(
 
     strict, essence = verdict_if(None)
     if strict.exit_status == 0 or not choices.lenient:
-        return strict, essence
+        return strict, (essence, strict._blamed)
     lenient, other = verdict_if(set())
     if other == essence or (strict.exit_status, lenient.exit_status) == (2, 1):  # The strict search may have given up.
-        return lenient, other
+        return lenient, (other, lenient._blamed)
     questions = dict(choices.lenient)
     if 1 < len(questions) < most_readings / 10:
         questions = {key: questions[key] for key in questions if verdict_if({key})[1] != other} or questions
@@ -235,4 +235,5 @@ def _check(events: Events, initial: Any, budget: int, choices: Choices) -> Judge
     about += ", with an unknown initial value." if kind == "register" and initial in (UNSTATED, ANYTHING) else "."
     account = _account.of_operations(records, operations) | {"initial state": start}
     account |= _account.of_columns(events, records, has_keys=bool(why_keyed))
-    return Judged(about, verdict, account, any(map(is_checked, operations)))
+    blamed = frozenset(record.line for record in in_conflict(records, operations, verdict))
+    return Judged(about, verdict, account, any(map(is_checked, operations)), blamed)

@@ -47,6 +47,16 @@ def with_other_columns(
     model = by_key(OBJECTS[kind]()) if records[0].key else OBJECTS[kind]()
     order = _in_likely_order(records, operations, verdict, model) if events.unused else []
     together = [*_replay(order, model, None)]
+    keys = [name for name in events.unused if _could_be_key(UNUSED + name, records, together, model, verdict)]
+    if blamed := in_conflict(records, operations, verdict):
+        # Only a key that divides the conflict can dissolve it. While a key is missing, almost any column explains some
+        # results by chance, so the others wait until the user has settled the best one.
+        fits = {
+            name: sum(step.fits for step in _replay(order, model, UNUSED + name))
+            for name in keys
+            if len({record.call[UNUSED + name] for record in blamed}) > 1
+        }
+        keys = [name for name in fits if fits[name] == max(fits.values())]
     changed: list[Record] = []
     for name in events.unused:
         column, line = UNUSED + name, records[0].line
@@ -57,12 +67,18 @@ def with_other_columns(
             )
             if choices.pick(("condition", name), (False, True), question):
                 changed = [_if_absent(one) if _is_marked(one, column) else one for one in changed or records]
-        if ("key", name) in choices.given or _could_be_key(column, records, together, model, verdict):
+        if ("key", name) in choices.given or name in keys:
             source = f"{name}+{events.sources['key']}" if "key" in events.sources else name
             question = column_question(name, (line, records[0].call[column]), {"key": source})
             if choices.pick(("key", name), (False, True), question):
                 changed = [replace(one, key=((one.call[column], *one.key),)) for one in changed or records]
     return changed
+
+
+def in_conflict(records: Sequence[Record], operations: Sequence[Operation], verdict: Verdict) -> list[Record]:
+    """Return the records of the operations that a verdict blames."""
+    conflict = {*map(id, verdict.conflict)}
+    return [record for record, one in zip(records, operations, strict=True) if id(one) in conflict]
 
 
 def _in_likely_order(

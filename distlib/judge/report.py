@@ -42,6 +42,7 @@ class Judged:
     verdict: Verdict | IsolationVerdict
     _account: Mapping[str, str] = field(default_factory=dict, compare=False, repr=False)  # what was understood
     _has_results: bool = field(default=True, compare=False, repr=False)  # whether any result was checked
+    _blamed: frozenset[int] = field(default=frozenset(), compare=False, repr=False)  # the lines of the conflict
 
     def __str__(self) -> str:
         lines = [self.about, str(self.verdict)]

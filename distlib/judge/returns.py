@@ -1,4 +1,4 @@
-"""Check what updates return, if that may be a counter's total, a register's old value, or the count of a delete."""
+"""Check what writes expect, and what updates return if that may be a total, an old value, or the count of a delete."""
 
 from __future__ import annotations
 
@@ -19,6 +19,36 @@ Changes = dict[int, Operation]
 """Operations whose results will be checked, by their places in the history."""
 
 
+def with_conditions(records: Sequence[Record], operations: list[Operation], choices: Choices) -> list[Operation]:
+    """Turn each write that expects a value into a compare-and-swap, unless it was refused."""
+    writes = {at: record for at, record in enumerate(records) if record.f == "write"}
+    if len({one.expected for one in writes.values()}) == 1 and any(one.f == "compare_and_set" for one in records):
+        return operations  # The writes only fill a field that is meant for the swaps.
+    olds = {
+        at: write.expected
+        for at, write in writes.items()
+        if write.expected not in (UNSEEN, None, "") and write.outcome is not Outcome.FAIL
+    }
+    if not olds:
+        return operations
+    written = {(one.key, one.asked): one.asked for one in writes.values()}
+    named = _tagged_values(writes) | written
+    olds = {at: named.get((writes[at].key, old), old) for at, old in olds.items()}
+    are_values = _are_mostly_written(olds, writes)
+    swaps: Changes = {}
+    for at, old in olds.items():
+        write = writes[at]
+        question = (
+            f"line {write.line}: the write expects {show(old)}, which may not be a value. If it is one, write the "
+            "operation as a cas. Otherwise leave the cell empty, or pass --ignore with the name of its column"
+        )
+        if (are_values and (write.key, old) in written) or not choices.allows("expected", "other", question):
+            has_swapped = write.asked is not None or write.got != 0  # A delete may return its count.
+            result = has_swapped if write.outcome is Outcome.OK else UNSEEN
+            swaps[at] = replace(operations[at], asked=("compare_and_set", *write.key, old, write.asked), result=result)
+    return [swaps.get(at, one) for at, one in enumerate(operations)]
+
+
 def with_returns(
     records: Sequence[Record], operations: list[Operation], kind: str, choices: Choices
 ) -> list[list[Operation]]:
@@ -32,7 +62,8 @@ def with_returns(
     elif kind == "register" and meaning in (None, "old"):
         writes = {at: record for at, record in done.items() if record.f == "write"}
         counts = _counts(records, operations, meaning)
-        readings = [_old_values({at: writes[at] for at in writes if at not in counts}, operations, meaning) | counts]
+        changes = _old_values({at: writes[at] for at in writes if at not in counts}, operations, meaning) | counts
+        readings = [{at: changes[at] for at in changes if operations[at].asked[0] == "write"}]  # Keep the conditions.
         doubt = "an update may return the old value, or whether there was one (--returns old)"
     if not any(readings):
         return [operations]
@@ -64,6 +95,15 @@ def refuse_dropped_results(records: Sequence[Record], operations: Sequence[Opera
                 f"line {dropped[0].answer_line}: the result {show(dropped[0].got)} can't be checked. "
                 "Write a status as a word and a total as a plain number or, if it plays no part, pass --returns other"
             )
+
+
+def _tagged_values(writes: dict[int, Record]) -> dict[tuple[Any, Any], Any]:
+    """Return the value behind each text, such as an ETag, that answered the writes of only one value to a key."""
+    values: defaultdict[tuple[Any, Any], set[Any]] = defaultdict(set)
+    for write in (one for one in writes.values() if one.outcome is Outcome.OK):
+        for text in (cell for cell in write.answer.values() if type(cell) is str and cell != write.expected):
+            values[write.key, text].add(write.asked)
+    return {tag: own.pop() for tag, own in values.items() if len(own) == 1}
 
 
 def _totals(done: dict[int, Record], operations: Sequence[Operation], meaning: str | None) -> list[Changes]:
@@ -124,7 +164,8 @@ def _are_mostly_written(olds: dict[int, Any], writes: dict[int, Record]) -> bool
     """Return whether at least half of the results had been written to their keys by then, unlike revisions or IDs."""
     first: dict[Hashable, Any] = {(write.key, write.asked): write.invoked for write in reversed(writes.values())}
     are_written = [
-        old != writes[at].asked and first.get((writes[at].key, old), inf) <= writes[at].completed
+        old != writes[at].asked
+        and first.get((writes[at].key, old), inf) <= (writes[at].completed or writes[at].invoked)
         for at, old in olds.items()
         if old is not None
     ]

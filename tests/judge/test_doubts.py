@@ -1,6 +1,7 @@
 """If all plausible readings of a file agree, the judge gives their verdict. Otherwise it shows options that work."""
 
 import shlex
+from random import Random
 
 import pytest
 
@@ -46,8 +47,25 @@ NO_NOTES = "--ignore note --ignore ticket --ignore node --ignore latency_ms"
 READ = "1 :invoke :read nil\n1 :ok :read 2\n"
 DATED = times("date,start,end", "2025-03-01,10:00,10:01", "2025-03-01,15:00,15:01", "2025-03-02,11:00,11:01")
 ETAGS = [row for n in range(8) for row in (f"put,{n % 5},etag-{'abcde'[n % 5]}", f"get,,{n % 5}")]
+CONDITIONS = spans("value,expected", "put,10,", "put,20,10", "put,30,10", "get,30,")
 
 CLEAR = {
+    "a column of old values": (spans("value,prev", "put,10,", "put,20,10", "put,30,10"), 1),
+    "a condition is ignored": (CONDITIONS, 1),
+    "a condition is enforced": (
+        spans("value,if_value,status", "put,10,,201", "put,20,10,200", "put,30,10,412", "get,20,,200"),
+        0,
+    ),
+    "an ETag is enforced": (
+        spans("value,expected,etag", "put,1,,e1", "put,2,e1,e2", "put,3,e2,e3", "get,3,,e3"),
+        0,
+    ),
+    "a delete ignores its condition": (spans("value,expected", "put,1,", "put,2,", "delete,,1", "get,,"), 1),
+    "a write that timed out ignores its condition": (
+        spans("value,expected,status", "put,1,,ok", "put,2,,ok", "put,3,1,timeout", "get,3,,ok"),
+        1,
+    ),
+    "writes fill the field of a cas": (spans("value,expected", "put,0,0", "cas,1,0", "put,2,0", "get,2,0"), 0),
     "a date beside the times": (DATED, 1),
     "an operation that passes midnight": (
         times("date,start,end", "2025-03-01,10:00,10:01", "2025-03-01,23:59,00:01", "2025-03-02,00:00,00:02"),
@@ -249,7 +267,16 @@ IN_DOUBT = {
         3,
         {"--returns old": 1, "--returns other": 0},
     ),
-    "a column of old values": (spans("value,prev", "put,10,", "put,20,10", "put,30,10"), 3, {"--returns old": 1}),
+    "a condition by another name": (
+        CONDITIONS.replace("expected", "if_value"),
+        3,
+        {"--column expected=if_value": 1, "--ignore if_value": 0},
+    ),
+    "a condition on an ETag": (
+        spans("value,if_match,etag", "put,1,,e1", "put,2,e1,e2", "put,3,e1,e3", "get,3,,e3"),
+        3,
+        {"--column expected=if_match": 1, "--ignore if_match": 0},
+    ),
     "one value is deleted twice": (
         results("set,7,OK", "del,,1", "del,,1", "get,,nil"),
         3,
@@ -427,6 +454,62 @@ def test_all_the_doubts_that_matter_are_reported_at_once_and_no_others(run):
     rows = "write,x,1.1,ok", "write,x,1.10,nack", "write,y,5,ok", "read,x,,1.1", "cas,y,[4 6],rejected"
     _, message = run(spans("account,value,result", *rows))
     assert [option in message for option in ("key=account", "nack=ok", "--compare", "--failed-cas")] == [1, 1, 1, 0]
+
+
+def test_no_answer_about_results_excuses_an_ignored_condition(run):
+    assert run(CONDITIONS, "--returns other") == (1, "")
+
+
+def test_writes_that_expect_revisions_are_not_blamed(run):
+    history = spans("value,expected", "put,10,", "put,20,1", "put,30,2", "get,30,")
+    assert "line 3: the write expects 1, which may not be a value" in run(history)[1]
+    assert run(history, "--ignore expected") == (0, "")
+
+
+def test_a_conflict_is_not_shown_if_a_plausible_key_dissolves_it(run):
+    rows = [row for n in range(1, 9) for row in (f"put,x,{n}", f"put,y,{n + 10}", f"get,x,{n}", f"get,y,{n + 10}")]
+    history = spans("index,value", *rows, "get,x,7")
+    assert "--column key=index" in run(history)[1]
+    verdict = judge(history, columns={"key": "index"}).verdict
+    assert (verdict.key, verdict.conflict[-1].result) == ("x", 7)
+
+
+def test_a_conflict_that_holds_with_and_without_a_key_needs_no_question(run):
+    assert run(spans("index,value", "put,x,1", "put,x,2", "get,x,1", "put,y,3", "put,x,4", "get,y,3")) == (1, "")
+
+
+def test_the_server_that_answered_is_not_offered_beside_the_real_key(run):
+    random, store, rows = Random(1), {}, []
+    for value in range(100):
+        address, node = random.choice("uvwxyz"), random.choice("pqr")
+        is_write = address not in store or random.random() < 1 / 3
+        store |= {address: value} if is_write else {}
+        rows.append(f"{'put' if is_write else 'get'},{address},{node},{store[address]}")
+    message = run(spans("address,node,value", *rows))[1]
+    assert ("key=address" in message, "node" in message) == (True, False)
+
+
+def test_etags_beside_a_status_are_not_taken_for_outcomes(run):
+    rows = [row for n in range(1, 9) for row in (f"put,{n},,200", f"put,{n + 10},a{n}f,200", f"get,{n + 10},,200")]
+    assert run(spans("value,result,status", *rows)) == (0, "")
+
+
+def test_no_column_is_offered_as_the_outcome_while_the_values_are_missing(run):
+    turn = "put,prod,1,200", "put,stage,2,200", "get,prod,1,200", "get,stage,2,200", "get,prod,1,200"
+    message = run(spans("bucket,body,status", *turn * 3))[1]
+    assert ("value=body" in message, "success=" in message) == (True, False)
+
+
+@pytest.mark.parametrize(
+    ("start", "end"),
+    [
+        ("2026-03-14T10:00:00.001Z", "2026-03-14T10:00:00.007Z"),
+        ("14.03.2026 10:00:59.999", "14.03.2026 10:01:00.005"),
+        ("2026-03-14T23:59:59.999", "2026-03-15T00:00:00.005"),
+    ],
+)
+def test_a_computed_end_has_the_format_of_its_start(start, end):
+    assert f"{start}–{end} " in str(judge(f"process,f,value,start,duration_ms\na,read,0,{start},6", clock="exact"))
 
 
 def test_all_the_missing_fields_are_reported_at_once(run):

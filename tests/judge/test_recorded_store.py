@@ -74,7 +74,7 @@ def test_a_clients_operations_may_not_overlap_by_more_than_rounding_explains():
 
 @pytest.mark.parametrize(
     ("start", "end"),
-    [("2025-03-01T23:59:59.999+08:00", "2025-03-02 00:00:00.001 +08:00"), ("10:00:00.100", "10:00:00.102")],
+    [("2025-03-01T23:59:59.999+08:00", "2025-03-02T00:00:00.001+08:00"), ("10:00:00.100", "10:00:00.102")],
 )
 def test_a_computed_end_is_printed_as_a_time_in_the_zone_of_its_start(start, end):
     assert f"{start}–{end}  a" in str(judge(f"client,op,value,start,latency_ms\na,get,0,{start},1.31"))

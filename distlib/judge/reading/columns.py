@@ -14,6 +14,7 @@ from typing import Any, NamedTuple
 
 from distlib._reading.doubts import Choices
 from distlib._reading.times import TIME_OF_DAY, is_date, read_times, words_of
+from distlib.judge.objects import exact
 from distlib.judge.reading import Parsed, Rows
 from distlib.judge.reading.log import AFTER_THE_VALUE
 from distlib.judge.reading.names import CAS_NAMES, SYNONYMS, fields_named, plain
@@ -293,8 +294,9 @@ def _ask_about(name: str, events: Events, choices: Choices) -> None:
 def column_question(name: str, cell: tuple[int, Any], options: Mapping[str, str]) -> str:
     """Ask about a column, given a cell after its line, and the fields that it could hold, each with its columns."""
     passes = " or ".join(f"--column {quote(f'{field}={source}')}" for field, source in options.items())
+    fields = " or ".join(options).replace("expected", "expected value")
     return (
-        f"line {cell[0]}: the column {name}, which has {cell[1]!r} here, could hold the {' or '.join(options)}. "
+        f"line {cell[0]}: the column {name}, which has {cell[1]!r} here, could hold the {fields}. "
         f"Pass {passes}, or else --ignore {quote(name)}"
     )
 
@@ -348,11 +350,16 @@ def _possible_fields(column: str, cells: list[tuple[int, Any]], events: Events, 
     if is_missing and is_needed and not any(row[column] and _returned(row) not in (None, row[column]) for row in reads):
         yield "value"
     values = {row.get("value") for row in rows}
+    users = {NAMES.get(word(row.get("f"))) for row in rows if row.get(column)}
+    if "expected" not in sources and users <= {"write", "compare_and_set", "remove"}:
+        tags = {cell for row in rows for cell in row.values() if type(cell) is str and cell != row.get(column)}
+        if distinct & (values | tags):
+            yield "expected"
     are_returned = len(distinct) > 1 and (distinct & values or any(as_number(cell) is not None for cell in distinct))
     if (
         "result" not in sources
         and (reads or are_returned)
-        and all(row.get("value") in (None, row[column]) for row in reads)
+        and all(exact(row.get("value")) in (None, exact(row[column])) for row in reads)
     ):
         yield "result"
 
@@ -367,7 +374,8 @@ def _possible_outcomes(column: str, events: Events, choices: Choices) -> list[tu
     if not answers or events.format in ("EDN", "Jepsen"):
         return []
     counts = Counter(row.get(column) for row in answers)
-    reads = [row for row in answers if NAMES.get(word(row.get("f"))) in READS and _returned(row)]
+    all_reads = [row for row in answers if NAMES.get(word(row.get("f"))) in READS]
+    reads = [*filter(_returned, all_reads)]
     of_reads = Counter(row.get(column) for row in reads)  # A read that returned something didn't fail.
     has_outcomes = sources.keys() & {"status", "success", "error"} or meaning_of(answers[0].get("type")) in (
         "ok",
@@ -386,6 +394,8 @@ def _possible_outcomes(column: str, events: Events, choices: Choices) -> list[tu
     known = [(field, failures)] if failures else []
     if len(counts) < 2 or _is_implied(column, answers):
         return [] if has_outcomes else known
+    if all_reads and not sources.keys() & {"value", "result"}:  # Signs of success must wait for the values.
+        return known
     seen = {(row.get("key"), _returned(row)) for row in reads}
 
     def could_fail(cell: Any) -> bool:

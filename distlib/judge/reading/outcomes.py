@@ -128,6 +128,8 @@ def _tags(updates: Sequence[Record], texts: set[str], choices: Choices) -> set[s
     """Return the texts that identify what was written, as ETags do. A status would answer many different values."""
     values = Counter(got for got, _ in {(one.got, one.asked) for one in updates if one.got in texts})
     tags = {text for text in values if values[text] == 1}
+    if len(tags) > 2 and all(map(_has_status, updates)):  # The outcomes have a column of their own.
+        return tags | {text for text in texts if re.search(r"\d", text)}
     answered = [one for one in updates if one.f != "remove"]
     are_usual = 2 * sum(one.got in tags for one in answered) > len(answered)
     return tags if are_usual and (len(tags) > 2 or choices.given.get("returns") == "other") else set()

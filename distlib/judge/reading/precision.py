@@ -57,7 +57,7 @@ def rounded_down(time: Any, tick: Decimal) -> Any:
 
 
 class _Computed(Moment):
-    """A time that isn't in the file. It prints in the zone and with the digits of the `stamp` that it came from."""
+    """A time that isn't in the file. Within the same hour, it prints in the format of the `stamp` that it came from."""
 
     stamp: Moment
 
@@ -67,6 +67,11 @@ class _Computed(Moment):
         time += timedelta(seconds=seconds - read_moment(str(time), zone=self.stamp.zone) // 10**9)
         digits = max(9 - tick_of([self.stamp]).adjusted(), len(f"{nanoseconds:09}".rstrip("0")))
         fraction = f".{nanoseconds:09}"[: digits + 1] if digits > 0 else ""
+        clock = re.search(r"(?<=\d:)\d\d:\d\d([.,]\d+)?(?![:\d])", self.stamp.text)
+        if clock and 0 <= 60 * time.minute + time.second - (seconds - self.stamp // 10**9) < 3600:
+            return f"{clock.string[: clock.start()]}{time:%M:%S}{fraction}{clock.string[clock.end() :]}"
+        if self.stamp.day and self.stamp.text.startswith(f"{self.stamp.day}T"):
+            return f"{time.isoformat()}{fraction}{self.stamp.zone}"
         return f"{time if self.stamp.day else time.time()}{fraction} {self.stamp.zone}".strip()
 
 
