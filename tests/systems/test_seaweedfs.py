@@ -1,8 +1,10 @@
 from __future__ import annotations
 
+import shutil
 import subprocess
 from contextlib import closing, suppress
 from http.client import HTTPConnection
+from time import monotonic
 
 import pytest
 
@@ -26,18 +28,24 @@ def test_a_file_survives_one_server_failure_and_is_recovered_from_disk() -> None
         wait_until("the file", lambda: seaweed.read(file) == b"news", timeout_seconds=30)
 
 
-def test_the_labs_repair_survives_the_dead_servers_return_and_a_second_failure() -> None:
+def test_a_replaced_server_holds_a_good_replica_after_the_next_crash_only_if_it_returns_empty() -> None:
     def repair() -> None:
         shell = [program("weed"), "shell", f"-master={seaweed.master.inner_address}"]
         commands = quoted("file_systems/lab_seaweedfs", "lock;")
         subprocess.run(shell, input=f"{commands}\n", text=True, capture_output=True, check=True, timeout=300)
+        wait_until("two replicas of each volume", lambda: replica_counts() == {2}, timeout_seconds=30)
 
-    def write_to(volumes: set[int]) -> str:
-        for _ in range(1000):
-            with suppress(OSError):  # a server may still send its writes to the dead replica
-                if volume_of(file := seaweed.write(b"news")) in volumes:
+    def crash(server: int) -> None:
+        seaweed.servers[server].kill()
+        wait_until("the master to notice", lambda: server not in set().union(*seaweed.copies().values()), 30)
+
+    def write_to(volume: int) -> str:
+        deadline = monotonic() + 120
+        while monotonic() < deadline:
+            with suppress(OSError):  # the master may choose a volume whose writes still go to the dead server
+                if volume_of(file := seaweed.write(b"news")) == volume:
                     return file
-        pytest.fail(f"No write to the volumes {volumes} was acknowledged.")
+        pytest.fail(f"No write to volume {volume} was acknowledged.")
 
     def status_at(server: int, file: str) -> int:
         with closing(HTTPConnection(seaweed.servers[server].address, timeout=30)) as connection:
@@ -52,27 +60,32 @@ def test_the_labs_repair_survives_the_dead_servers_return_and_a_second_failure()
 
     with SeaweedFS(3) as seaweed:
         before = seaweed.write(b"news")
-        placement = seaweed.copies()
-        # Choose a server with a volume that hasn't been written to, whose locations no other server has cached.
-        dead = min(placement[next(volume for volume in placement if volume != volume_of(before))])
-        on_dead = {volume for volume, servers in placement.items() if dead in servers}
-        seaweed.servers[dead].kill()
-        wait_until("the master to notice", lambda: 1 in replica_counts(), timeout_seconds=30)
+        # For minutes, a server forwards a volume's writes to the replicas that it last looked up, even dead ones.
+        # So use a volume that hasn't been written to.
+        volume = min(seaweed.copies().keys() - {volume_of(before)})
+        replaced, second = seaweed.copies()[volume]
+        crash(replaced)
         repair()
-        wait_until("two replicas of each volume", lambda: replica_counts() == {2}, timeout_seconds=30)
-        since = write_to(on_dead)
+        since = write_to(volume)
+        (third,) = seaweed.copies()[volume] - {second}
 
-        seaweed.servers[dead].start()
-        wait_until("the stale replica", lambda: dead in seaweed.copies()[volume_of(since)], timeout_seconds=30)
-        assert status_at(dead, since) == 404
-        assert seaweed.read(since) == b"news"
+        # With its old volumes, the server hides the next crash from the repair, although it lacks the file.
+        seaweed.servers[replaced].start()
+        crash(second)
+        wait_until("the stale replica to count", lambda: seaweed.copies()[volume] == {replaced, third}, 30)
+        assert status_at(replaced, since) == 404
 
+        seaweed.servers[second].start()
+        crash(replaced)
+        wait_until("two replicas elsewhere", lambda: replica_counts() == {2}, timeout_seconds=30)
+        directory = seaweed.servers[replaced].log.parent
+        shutil.rmtree(directory)
+        directory.mkdir()
+        seaweed.servers[replaced].start()
+        crash(second)
         repair()
-        wait_until("two replicas of each volume", lambda: replica_counts() == {2}, timeout_seconds=30)
-        for file in (before, since):
-            assert [status_at(server, file) for server in seaweed.copies()[volume_of(file)]] == [200, 200]
-        seaweed.servers[min(seaweed.copies()[volume_of(since)])].kill()
-        assert [seaweed.read(before), seaweed.read(since)] == [b"news", b"news"]
+        crash(third)
+        assert [status_at(replaced, before), status_at(replaced, since)] == [200, 200]
 
 
 def test_the_master_replaces_a_lost_replica_when_configured_to_even_without_a_filer() -> None:
