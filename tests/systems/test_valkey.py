@@ -87,15 +87,29 @@ def test_a_primary_that_restarts_from_a_snapshot_rolls_its_replica_back() -> Non
         wait_until("the replica to roll back", lambda: replica.connect().get("seats") == "9", 60)
 
 
-def test_wait_on_another_connection_reports_a_replica_that_lacks_the_write() -> None:
+def labs_pipeline(client):
+    return eval(f"client.{quoted('caching/lab_valkey', 'pipeline(')}", {"client": client})
+
+
+def test_after_a_reconnection_only_the_labs_pipeline_reports_that_the_replica_lacks_the_write() -> None:
+    def drop_connection() -> None:
+        assert primary.connect().client_kill_filter(_id=client.client_id()) == 1
+
     with Valkey("primary") as primary, Valkey("replica") as replica, Proxy(primary.port) as network:
         replica.follow(network.port)
-        writer, other = primary.connect(), primary.connect()
-        other.set("seats", 9)
-        assert other.wait(1, 15_000) == 1
+        client = primary.connect()
+        assert labs_pipeline(client).set("seats", 9).wait(1, 15_000).execute() == [True, 1]
         network.cut()
-        writer.set("seats", 10)
-        assert (writer.wait(1, 100), other.wait(1, 100)) == (0, 1)
+
+        client.set("seats", 10)
+        drop_connection()
+        assert client.wait(1, 100) == 1
+        drop_connection()
+        assert client.pipeline().set("seats", 10).wait(1, 100).execute() == [True, 1]
+        drop_connection()
+        assert labs_pipeline(client).set("seats", 10).wait(1, 100).execute() == [True, 0]
+
+        primary.kill()
         assert replica.connect().get("seats") == "9"
 
 
@@ -103,17 +117,15 @@ def test_wait_covers_a_retried_deletion_only_after_a_write_to_a_scratch_key() ->
     with Valkey("primary") as primary, Valkey("replica") as replica, Proxy(primary.port) as network:
         replica.follow(network.port)
         first, retry = primary.connect(), primary.connect()
-        retry.set("seats", 9)
-        assert retry.wait(1, 15_000) == 1
+        assert labs_pipeline(retry).set("seats", 9).wait(1, 15_000).execute() == [True, 1]
         network.cut()
-        assert (first.delete("seats"), retry.delete("seats")) == (1, 0)
-        assert retry.wait(1, 100) == 1
+        assert first.delete("seats") == 1
+        assert labs_pipeline(retry).delete("seats").wait(1, 100).execute() == [0, 1]
         assert replica.connect().get("seats") == "9"
 
-        retry.set("scratch", "")
-        assert retry.wait(1, 100) == 0
+        assert labs_pipeline(retry).delete("seats").set("scratch", "").wait(1, 100).execute() == [0, True, 0]
         network.heal()
-        assert retry.wait(1, 15_000) == 1
+        assert labs_pipeline(retry).delete("seats").set("scratch", "").wait(1, 15_000).execute() == [0, True, 1]
         primary.kill()
         assert replica.connect().get("seats") is None
 
@@ -145,13 +157,22 @@ def test_an_isolated_primary_acknowledges_writes_until_its_replica_lags_too_far(
         assert replica.connect().get("seats") == "9"
 
 
-@pytest.mark.parametrize(("policy", "holder"), [("volatile-lru", None), ("noeviction", "Ann")])
-def test_a_full_server_keeps_a_lock_only_if_it_evicts_nothing(policy: str, holder: str | None) -> None:
-    with Valkey(settings={"maxmemory-policy": policy}) as server:
-        client = server.connect()
-        client.set("lock", "Ann", nx=True, ex=600)
-        client.config_set("maxmemory", 1)
-        assert client.get("lock") == holder
+@pytest.mark.parametrize(("is_cut_off", "bob_gets"), [(False, (None, 2)), (True, (True, 1))])
+def test_a_failover_can_lose_a_lock_and_repeat_a_counter_although_nothing_is_evicted(
+    is_cut_off: bool, bob_gets: tuple[bool | None, int]
+) -> None:
+    settings = dict([quoted("caching/lab_valkey", "maxmemory-policy").split()])
+    with Valkey("primary", settings) as primary, Valkey("replica", settings) as replica, Proxy(primary.port) as network:
+        replica.follow(network.port)
+        ann, bob = primary.connect(), replica.connect()
+        if is_cut_off:
+            network.cut()
+        assert (ann.set("lock", "Ann", nx=True, ex=600), ann.incr("token")) == (True, 1)
+        if not is_cut_off:
+            wait_until("the writes to replicate", lambda: bob.get("token") == "1", 60)
+        primary.kill()
+        bob.replicaof("no", "one")
+        assert (bob.set("lock", "Bob", nx=True, ex=600), bob.incr("token")) == bob_gets
 
 
 def test_a_server_reports_its_name_and_version() -> None:
