@@ -325,3 +325,21 @@ def test_a_flush_keeps_out_a_fill_in_flight_only_if_it_revokes_the_tokens(revoke
     flushed = coherence.Cache().on_start(saved.value)[0] if revokes_tokens else coherence.Cache(token=hidden.token)
     rejoined, _ = flushed.on_fill("Ann", 9, miss.message.token)
     assert rejoined.value == value
+
+
+@pytest.mark.parametrize(("flushes_every_gainer", "seen"), [(False, 9), (True, 10)])
+def test_a_second_fault_exposes_stale_values_unless_every_cache_that_gains_keys_is_flushed(flushes_every_gainer, seen):
+    keys, caches = dist.KEYS[:1000], {server: {} for server in dist.TEN}
+    members = dist.TEN
+    for new_members, sold in [(dist.TEN[1:], 9), (dist.TEN, 10), (dist.TEN[1:], 10)]:
+        homes = {key: dist.rendezvous(key, new_members) for key in keys}
+        gainers = {home for key, home in homes.items() if home != dist.rendezvous(key, members)}
+        assert gainers == (set(new_members) - set(members) or set(new_members))  # the newcomer, or all the survivors
+        for server in gainers if flushes_every_gainer else gainers - set(members):
+            caches[server].clear()
+        is_sale, members = new_members == dist.TEN, new_members
+        if is_sale:
+            for key, home in homes.items():
+                caches[home].pop(key, None)
+        values = [caches[home].setdefault(key, sold) for key, home in homes.items()]
+    assert min(values) == seen
