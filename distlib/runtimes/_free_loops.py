@@ -10,11 +10,12 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 from contextlib import suppress
 from enum import Enum
+from functools import partial
 from typing import Any
 
 from distlib.node import World
 from distlib.runtimes._copying import FROZEN_MAPPINGS, attributes
-from distlib.runtimes._set_order import SCALARS, _cannot_tie, _current, _OrderedFrozenset, _OrderedSet, is_of_numbers
+from distlib.runtimes._set_order import SCALARS, _cannot_tie, _current, _has_fixed_hash, _OrderedFrozenset, _OrderedSet
 from distlib.runtimes.equality import same
 
 _NEVER_COLLIDE = frozenset(range(8))
@@ -28,34 +29,54 @@ def _make_one_set(elements: list[Any]) -> bool:
     kept = {each: each for each in elements}
     if len(kept) < len(elements) and not all(same(each, kept[each]) for each in elements):
         return False
-    return not is_of_numbers(kept) or _NEVER_COLLIDE.issuperset(kept)
+    numbers = [*filter(_has_fixed_hash, kept)]  # The other members may be removed later.
+    return len(numbers) < 2 or _NEVER_COLLIDE.issuperset(numbers)
 
 
 RECEIVERS: dict[Any, Callable[[list[Any]], bool]] = {
     **dict.fromkeys((all, any, len), lambda elements: True),
     **dict.fromkeys((frozenset, set), _make_one_set),
-    **dict.fromkeys((max, min, sorted), lambda elements: all(map(_cannot_tie, elements))),
+    # Sorting raises an error if any two elements can't be compared, which `max` does only in some orders.
+    **dict.fromkeys((max, min, sorted), lambda elements: all(map(_cannot_tie, sorted(elements)))),
     sum: lambda elements: {bool, int}.issuperset(map(type, elements)),
 }
 """The functions that may ignore the order of some elements, each with the test of whether it does."""
 
 
-def elements_for(receiver: Any, source: Any, comprehension: Any, is_nested: bool, only_reads: bool) -> Any:
+def elements_for(
+    receiver: Any, source: Any, comprehension: Any, is_nested: bool, only_reads: bool, total: Any = None
+) -> Any:
     """Return the elements of ``comprehension(source, loop)``, which passes whatever it loops over through `loop`.
 
     `is_nested` says that it has several `for` clauses, and `only_reads` that it calls nothing that could change a list.
+    If a `for` statement adds the elements to a set or a number, ``total()`` returns that.
     """
     if (is_nested or type(source) in _SETS) and (orders := _current.get()):
         with suppress(Exception):  # The usual evaluation will raise an error again, in the orders that reach it.
             # The only objects that a handler or a claim can change are in its local variables.
             variables = [cell.cell_contents for cell in comprehension.__closure__ or ()]
-            members = [source] if isinstance(source, frozenset) else _unordered(source)
             is_order_free = RECEIVERS[receiver]
-            if all(_cannot_change(each, orders.immutable, only_reads) for each in (*variables, *members)):
-                elements = [*comprehension(source, _unordered)]
-                if is_order_free(elements):
-                    return elements
+            loop = partial(_unchanging, orders.immutable, only_reads)
+            loop(variables)
+            elements = [*loop([*comprehension(source, loop)])]  # An element could be a generator that reads the loop.
+            earlier = [] if total is None else [total()] if receiver is sum else _unordered(total())
+            if is_order_free([*earlier, *elements]):
+                return elements
     return comprehension(source, lambda members: members)
+
+
+def members_for(receiver: Any, source: Any, generator: Any, *facts: Any) -> Any:
+    """Return what a plain `for` statement loops over, which asks for no other order if its generator needs none."""
+    is_free = type(source) in _SETS and isinstance(elements_for(receiver, source, generator, *facts), list)
+    return _unordered(source) if is_free else source
+
+
+def _unchanging(immutable: dict[int, Any], only_reads: bool, source: Any) -> Iterator[Any]:
+    """Iterate over a container in any order, or raise a TypeError if a comprehension could change a member."""
+    for member in [source] if isinstance(source, frozenset) else _unordered(source):
+        if not _cannot_change(member, immutable, only_reads):
+            raise TypeError(f"a {type(member).__name__} may change")
+    return _unordered(source)
 
 
 def _unordered(source: Any) -> Iterator[Any]:

@@ -9,17 +9,19 @@ from __future__ import annotations
 
 import ast
 from collections.abc import Container, Mapping
-from copy import copy
+from copy import copy, deepcopy
 from functools import lru_cache
 from types import CodeType, FunctionType
 from typing import Any, cast
 
 from distlib.node import World
-from distlib.runtimes._free_loops import RECEIVERS, elements_for
+from distlib.runtimes._free_loops import RECEIVERS, elements_for, members_for
+from distlib.runtimes._plain_loops import free_names, split_plain
 from distlib.runtimes._set_order import Orders, ordered
 from distlib.runtimes._source import compile_like, definition_of, quote
 
-_HELPERS = {"<ordered>": ordered, "<elements_for>": elements_for, "<set of a twin>": set}
+_HELPERS: dict[str, Any] = {"<ordered>": ordered, "<elements_for>": elements_for, "<members_for>": members_for}
+_HELPERS |= {f"<{each.__name__} of a twin>": each for each in RECEIVERS}
 """The strings that stand for these functions until a twin has been compiled."""
 _RECEIVERS = {each.__name__ for each in RECEIVERS}
 _READERS = _RECEIVERS | {"abs", "bool", "isinstance", "range", "tuple"}
@@ -85,23 +87,30 @@ def _is_inside(code: CodeType, outer: Any) -> bool:
 def _twin_of(code: CodeType, file: str) -> CodeType | None:
     if not (found := definition_of(code)):
         return None
-    twin = compile_like(code, found.owner, ast.fix_missing_locations(_Wrapping().visit(found.copy())))
+    tree = _Wrapping(free_names(found.tree)).visit(found.copy())
+    twin = compile_like(code, found.owner, ast.fix_missing_locations(tree))
     return cast(CodeType, _with_wrapper(twin))
 
 
 class _Wrapping(ast.NodeTransformer):
-    def __init__(self) -> None:
+    def __init__(self, free: set[str]) -> None:
         self._harmless: set[ast.AST] = set()
+        self._free = free
 
     def visit(self, node: Any) -> Any:
         if isinstance(node, ast.pattern):  # Its names aren't expressions.
             return node
+        if isinstance(node, ast.ClassDef):  # A generator can't see the variables of a class.
+            self._free |= {each.id for each in ast.walk(node) if isinstance(each, ast.Name)}
+        members = self._members(node, *deepcopy(plain)) if (plain := split_plain(node)) else None
         self._harmless.update(_harmless_parts(node))
         is_received = _is_received(node)
         only_reads = is_received and all(map(_only_reads, ast.walk(node)))
         receiver = copy(node.func) if is_received and isinstance(node, ast.Call) else ast.Constant("<set of a twin>")
         self.generic_visit(node)
-        if is_received and isinstance(node, ast.Call):
+        if members:
+            node.iter = members
+        elif is_received and isinstance(node, ast.Call):
             node.args = [_elements(receiver, node.args[0], only_reads)]
         elif is_received:
             listed = ast.copy_location(ast.ListComp(node.elt, node.generators), node)
@@ -110,6 +119,20 @@ class _Wrapping(ast.NodeTransformer):
         if node in self._harmless or not (is_read or isinstance(node, ast.Call | ast.Set | ast.SetComp | ast.BinOp)):
             return node
         return ast.copy_location(_call("<ordered>", node), node)
+
+    def _members(self, loop: Any, elements: ast.GeneratorExp, receiver: str, result: ast.expr) -> ast.expr | None:
+        """Return a plain loop's call of `members_for`, unless it reads its total or its variable is used elsewhere."""
+        totals = [] if receiver == "any" else [result]
+        if free_names(loop.target) & self._free or free_names(*totals) & free_names(elements) or not _can_move(loop):
+            return None
+        only_reads = receiver != "set" and all(map(_only_reads, ast.walk(elements)))  # The set may have another name.
+        self.visit(ast.copy_location(elements, loop))
+        call = _elements(ast.Constant(f"<{receiver} of a twin>"), elements, only_reads)
+        return ast.copy_location(_call("<members_for>", *call.args, *map(_lambda, totals)), loop.iter)
+
+
+def _lambda(body: ast.expr, *parameters: str) -> ast.Lambda:
+    return ast.Lambda(ast.arguments([], [*map(ast.arg, parameters)], None, [], [], None, []), body)
 
 
 def _call(helper: str, *arguments: ast.expr) -> ast.Call:
@@ -123,22 +146,28 @@ def _is_received(node: ast.AST) -> bool:
             is_fit = name in _RECEIVERS and all(each.arg in ("default", "reverse") for each in keywords)
         case _:
             is_fit = isinstance(node, ast.SetComp)
-    # `_elements` moves the comprehension into a lambda, where `:=` and `super()` would mean something else.
-    return is_fit and not any(type(each) is ast.NamedExpr or vars(each).get("id") == "super" for each in ast.walk(node))
+    return is_fit and _can_move(node)
+
+
+def _can_move(node: ast.AST) -> bool:
+    """Return whether some code keeps its meaning when `_elements` moves it into a lambda."""
+    scoped = ast.NamedExpr, ast.Await, ast.Yield, ast.YieldFrom
+    return not any(isinstance(each, scoped) or vars(each).get("id") == "super" for each in ast.walk(node))
 
 
 def _only_reads(node: ast.AST) -> bool:
+    if isinstance(node, ast.Subscript):  # A loop may assign to one.
+        return isinstance(node.ctx, ast.Load)
     return not isinstance(node, ast.Call) or (getattr(node.func, "id", "") in _READERS and not node.keywords)
 
 
-def _elements(receiver: ast.expr, comprehension: Any, only_reads: bool) -> ast.expr:
+def _elements(receiver: ast.expr, comprehension: Any, only_reads: bool) -> ast.Call:
     """Return the call of `elements_for` that replaces a comprehension."""
     loops = comprehension.generators
     source, loops[0].iter = loops[0].iter, ast.Name(".source", ast.Load())  # No variable can have such a name.
     for loop in loops:
         loop.iter = ast.copy_location(ast.Call(ast.Name(".loop", ast.Load()), [loop.iter], []), comprehension)
-    parameters = ast.arguments([], [ast.arg(".source"), ast.arg(".loop")], None, [], [], None, [])
-    function = ast.Lambda(parameters, comprehension)
+    function = _lambda(comprehension, ".source", ".loop")
     call = _call("<elements_for>", receiver, source, function, ast.Constant(len(loops) > 1), ast.Constant(only_reads))
     return ast.copy_location(call, comprehension)
 

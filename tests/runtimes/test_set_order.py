@@ -337,6 +337,10 @@ def last_assigned():
         lambda: sum((1e308, 1e308, -1e308)[PEERS.index(peer)] for peer in {*PEERS}),
         lambda: any(next(iter(pair)) == "ann" for pair in {frozenset(PEERS[:2]), frozenset(PEERS[1:])}),
         lambda: any(one == "ann" for one, _ in {frozenset(PEERS[:2]), frozenset(PEERS[1:])}),
+        lambda: frozenset((peer, next(ranks)) for zone in [PEERS] for ranks in [iter(range(3))] for peer in {*zone}),
+        lambda: frozenset((peer, jobs.pop()) for zone in [PEERS] for jobs in [[1, 2, 3]] for peer in {*zone}),
+        lambda: next(iter({{"ann": 0, "ben": 8}.get(peer) for peer in {*PEERS}} - {None})),
+        lambda: frozenset().union(*{(peer for _ in "x") for peer in {*PEERS}}),
     ],
 )
 def test_a_loop_that_only_seems_to_ignore_its_order_is_refused(pick):
@@ -350,6 +354,15 @@ def test_an_error_that_an_early_exit_hides_in_some_orders_is_found():
 
     with pytest.raises(KeyError, match="cat"):
         explore(cluster(start))
+
+
+BALLOTS = {"ann": (2, "x"), "ben": (1, 0), "cat": (1, "y")}
+
+
+@pytest.mark.parametrize("pick", [lambda: max(BALLOTS[peer] for peer in {*PEERS}), lambda: max({*BALLOTS.values()})])
+def test_a_comparison_that_fails_in_some_orders_is_found(pick):
+    with pytest.raises(TypeError, match="not supported between"):
+        explore(cluster(lambda node: (replace(node, first=pick()), ())))
 
 
 @dataclass(frozen=True)
