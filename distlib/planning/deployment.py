@@ -224,7 +224,8 @@ class Deployment:
         While losses are rare, the inverse of this rate is close to the mean time to data loss in years. For the exact
         mean time, or for serial repair, use `mean_time_to_data_loss_hours`.
         """
-        return availability._outages_per_hour(self.quorum("recovery"), self._components(self.losses)) * HOURS_PER_YEAR
+        per_hour: float = availability._outages_per_hour(self.quorum("recovery"), self._components(self.losses))
+        return per_hour * HOURS_PER_YEAR
 
     def mean_time_to_failure_hours(self, operation: Operation = "write", *, repair_crews: int | None = None) -> float:
         """Return the mean time until `outages` or `partitions` first leave no quorum, starting with everything up.

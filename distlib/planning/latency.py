@@ -143,7 +143,8 @@ class Latency:
         from distlib.planning._frozen import FrozenLatency, Tabulated  # scipy.stats is slow to import
 
         is_steady = self._table.ppf(0.9) < _STEADY * self._table.ppf(0.1) + _STEPS[0]
-        return FrozenLatency(Tabulated([self._table_from_minimum() if is_steady else self._table.trimmed()]), 0)
+        table = self._table_from_minimum() if is_steady else self._table.trimmed()
+        return FrozenLatency(Tabulated([table]), 0)  # type: ignore[no-untyped-call]
 
 
 _NO_EXCESS = Latency(lambda step: np.ones(CELLS))
@@ -212,9 +213,9 @@ def _sum(first: Latency, second: Latency) -> Latency:
         return np.fft.irfft(spectrum)[:CELLS].copy()
 
     def split() -> tuple[int, Latency]:
-        minima, excesses = zip(first._split, second._split, strict=True)
-        varying = [excess for excess in excesses if excess is not _NO_EXCESS]
-        return sum(minima), reduce(_sum, varying or [_NO_EXCESS])
+        parts = first._split, second._split
+        varying = [excess for _, excess in parts if excess is not _NO_EXCESS]
+        return sum(minimum for minimum, _ in parts), reduce(_sum, varying or [_NO_EXCESS])
 
     return Latency(cache(on_grid), split)
 
