@@ -14,7 +14,6 @@ from tests.chapters import (
     FOR_EVERY_CHAPTER,
     code_in,
     controls_path,
-    expected_path,
     experiments_path,
     own_paths,
 )
@@ -27,9 +26,9 @@ FOLDERS = [ROOT / "tests" / name for name in (*TOPICS, "foundations", "trends", 
 
 
 def test_every_test_and_table_of_a_chapter_is_filed_under_its_name():
-    files = {path for folder in FOLDERS for pattern in ("test_*.py", "*.toml") for path in folder.rglob(pattern)}
+    files = {path for folder in FOLDERS for path in folder.rglob("test_*.py")}
     files |= {*(ROOT / "tests/controls/tables").rglob("*.py")}
-    used = {path for name in CHAPTERS for path in (*own_paths(name), controls_path(name), expected_path(name))}
+    used = {path for name in CHAPTERS for path in (*own_paths(name), controls_path(name))}
     strays = {*map(short, files - used)} - {*FOR_EVERY_CHAPTER}
     assert not strays, "name each file after its chapter, or list it in tests/chapters.py"
 

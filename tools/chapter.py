@@ -15,7 +15,7 @@ whose new outputs are equivalent to the old ones keeps the old ones (see `tools.
 few numbers differently. With `--check`, the command reports which cells would change and writes nothing.
 
 A chapter of the book is then compared with its last commit. Numbers that have left the outputs but remain in the prose
-are listed. A heading or claim that was only renamed or moved gets a redirect in `book/old_anchors.json`. For any other
+are listed. A heading or claim that was only renamed or moved gets a redirect in the notebook's metadata. For any other
 lost heading, the command asks you to name the target:
 
     python -m tools.chapter consistency/voting --redirect recap=summary --redirect flp=chapters/trends#limits
@@ -314,7 +314,7 @@ def process(path: Path, *, check: bool, timeout_seconds: int, tell: Tell, named:
 def _report(redirects: Redirects, tell: Tell) -> None:
     """List the new redirects, and ask for the targets that are missing."""
     for anchor, target in redirects.added.items():
-        tell(f"redirected in book/old_anchors.json: {anchor} → {target}")
+        tell(f"redirected: {anchor} → {target}")
     for reason in redirects.refused:
         tell(f"not redirected: {reason}")
     if redirects.open:
@@ -322,7 +322,7 @@ def _report(redirects: Redirects, tell: Tell) -> None:
         tell(
             "The outputs are stored, but links to some lost headings lead nowhere. Run `make chapter` again with\n"
             f'    REDIRECT="{pairs}"\n'
-            "or write these entries in book/old_anchors.json. Each NEW is an anchor in another chapter, written as "
+            "Each NEW is an anchor in another chapter, written as "
             f"chapters/trends#summary, or one of these:\n    {' '.join(redirects.headings)}"
         )
 

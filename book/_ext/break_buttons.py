@@ -19,7 +19,7 @@ from nbformat.v4 import new_markdown_cell
 from sphinx.application import Sphinx
 from sphinx.util import logging
 
-from book._ext.old_anchors import read_table
+from book._ext.old_anchors import table_of
 from book._ext.page_scripts import PROTOCOL_CLASS
 from book.checks import english_cells
 
@@ -73,7 +73,7 @@ def prepare_notebook(app: Sphinx, page: str, source: list[str]) -> None:
     for cell in notebook["cells"]:
         if cell["cell_type"] == "markdown":
             cell["source"] = IN_NOTEBOOK.sub("", "".join(cell["source"]))
-    is_anchor_free = ANCHOR not in read_table(app).get(page, {})
+    is_anchor_free = ANCHOR not in table_of(app).get(page, {})
     try:
         notebook["cells"] = with_buttons(notebook["cells"], english_cells(page), is_anchor_free=is_anchor_free)
     except ValueError as error:

@@ -5,15 +5,23 @@ Jupyter Book's `only_build_toc_files` joins a pattern to the book's path, so it 
 
 from __future__ import annotations
 
+from functools import cache
 from pathlib import Path
 from typing import Any
 
 from sphinx.application import Sphinx
 from sphinx.config import Config
 
+from book.edition import Edition
 from tools.contents import sources_of, with_chapters
 
 AFTER_THE_TOC_IS_READ = 901
+
+
+@cache
+def edition_of(app: Sphinx) -> Edition:
+    """Return the edition that is being built, in the build's language."""
+    return Edition(Path(app.config.external_toc_path), Path(app.srcdir))
 
 
 def include_listed_pages(app: Sphinx, config: Config) -> None:

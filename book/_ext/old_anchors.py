@@ -1,7 +1,7 @@
 """Keep links working when a heading or a claim is reworded, or moves to another page.
 
-`book/old_anchors.json` maps each page's earlier anchors to their current ones. This extension adds every earlier anchor
-to the element that now has the current one, so the browser finds it without a script.
+This extension adds every earlier anchor (see `book/anchors.py`) to the element that now has the current one,
+so the browser finds it without a script.
 
 An anchor on another page is written ``page#anchor``. The earlier page then gets a hidden link to it, which `book.js`
 follows, and which is shown to a reader without scripts.
@@ -12,9 +12,9 @@ the entries too, so nothing else has to change when a heading does.
 
 from __future__ import annotations
 
-import json
 import posixpath
 import re
+from functools import cache
 from pathlib import Path
 from typing import Any
 
@@ -23,32 +23,22 @@ from sphinx.application import Sphinx
 from sphinx.environment import BuildEnvironment
 from sphinx.util import logging
 
+from book.anchors import Table, destination, read_table
+
 logger = logging.getLogger(__name__)
 
-TABLE = "book/old_anchors.json"
 LINK = re.compile(r"\]\(((?:[\w./]+\.(?:ipynb|md))?)#([\w-]+)\)")
 
-Table = dict[str, dict[str, str]]
 
-
-def read_table(app: Sphinx) -> Table:
-    """Return each page's earlier anchors, with their successors."""
-    return dict(json.loads(Path(app.srcdir, TABLE).read_bytes()))
-
-
-def destination(table: Table, page: str, anchor: str) -> tuple[str, str]:
-    """Follow an anchor through all its renamings and moves, and return its current page and name."""
-    visited = set()
-    while anchor in table.get(page, {}) and (page, anchor) not in visited:
-        visited.add((page, anchor))
-        new_page, _, anchor = table[page][anchor].rpartition("#")
-        page = new_page or page
-    return page, anchor
+@cache
+def table_of(app: Sphinx) -> Table:
+    """Return each page's earlier anchors, which are read once in a build."""
+    return read_table(Path(app.srcdir))
 
 
 def pages_with_new_entries(app: Sphinx, environment: BuildEnvironment, *_: set[str]) -> list[str]:
     """Return the pages whose redirects have changed since the last build."""
-    table = read_table(app)
+    table = table_of(app)
     now = {page: {old: destination(table, page, old) for old in entries} for page, entries in table.items()}
     before = vars(environment).get("redirects", {})
     vars(environment)["redirects"] = now
@@ -57,7 +47,7 @@ def pages_with_new_entries(app: Sphinx, environment: BuildEnvironment, *_: set[s
 
 def update_links(app: Sphinx, page: str, source: list[str]) -> None:
     """Point a page's links at the current names of their anchors. A link to a moved section needs new words."""
-    table = read_table(app)
+    table = table_of(app)
 
     def updated(link: re.Match[str]) -> str:
         file = posixpath.normpath(posixpath.join(posixpath.dirname(page), link[1]))
@@ -70,12 +60,12 @@ def update_links(app: Sphinx, page: str, source: list[str]) -> None:
 
 def add_old_anchors(app: Sphinx, doctree: nodes.document, page: str) -> None:
     """Add a page's earlier anchors, and warn about any that no longer lead anywhere."""
-    table = read_table(app)
+    table = table_of(app)
     elements = {anchor: element for element in doctree.findall(nodes.Element) for anchor in element["ids"]}
     for old in table.get(page, {}):
         new_page, anchor = destination(table, page, old)
         if new_page == page and anchor not in elements:
-            logger.warning("%s maps #%s to #%s, but the page has no such anchor", TABLE, old, anchor, location=page)
+            logger.warning("the old anchor #%s leads to #%s, which the page doesn't have", old, anchor, location=page)
         elif old in elements:
             continue
         elif new_page != page:

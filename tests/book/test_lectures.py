@@ -1,6 +1,5 @@
 """The lectures become self-contained pages that fit a projector, and the site links to them."""
 
-import json
 import re
 from pathlib import Path
 
@@ -8,6 +7,7 @@ import nbformat
 import pytest
 
 from book._ext.break_buttons import with_buttons
+from book.anchors import read_table
 from tools import lectures
 from tools.site.links import ARCHIVE, add_links
 
@@ -118,7 +118,7 @@ def test_the_first_notes_name_the_slides_to_skip(name):
 def test_a_lecture_links_to_its_chapters_break_it(name):
     (chapter,) = (lectures.ROOT / "chapters").rglob(f"{name}.ipynb")
     cells, page = cells_of(chapter), chapter.relative_to(lectures.ROOT).with_suffix("").as_posix()
-    redirected = json.loads((lectures.ROOT / "book/old_anchors.json").read_text("utf-8")).get(page, {})
+    redirected = read_table().get(page, {})
     cells = with_buttons(cells, cells, is_anchor_free="break-it" not in redirected)
     anchors = re.findall(r'class="break-it[^"]*" id="([^"]+)"', str(cells))
     links = re.findall(r"\[Break it\]\(\.\./\.\./(.*?)\)", "".join(slides_of(name)))

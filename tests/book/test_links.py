@@ -3,7 +3,6 @@
 The build checks this too. These tests read only the sources, so that `make check-prose` can do without it.
 """
 
-import json
 import posixpath
 import re
 from functools import cache
@@ -12,7 +11,7 @@ from itertools import pairwise
 import pytest
 
 from book._ext.ledger import rows_of, says
-from book._ext.old_anchors import TABLE, destination
+from book.anchors import destination, read_table
 from tests.chapters import CHAPTERS
 from tests.promise import records
 from tests.repository import ROOT, pages_in_order, read, source_of
@@ -20,7 +19,7 @@ from tools._chapter.redirects import anchors_of
 from tools.contents import with_chapters
 
 PAGES = [f"chapters/{chapter}" for chapter in CHAPTERS]
-REDIRECTS = json.loads((ROOT / TABLE).read_bytes())
+REDIRECTS = read_table()
 LINK = re.compile(r"\[([^\[\]]*)\]\(([\w./-]*)(?:#([^\s)]+))?\)")
 
 
@@ -94,7 +93,9 @@ def test_a_chapter_keeps_or_redirects_its_released_anchors(page):
     places = {old: destination(REDIRECTS, page, old) for old in {*released, *REDIRECTS.get(page, ())}}
     lost = [old for old, (home, anchor) in places.items() if home in PAGES and anchor not in anchors(home)]
     lost = [old for old in lost if not re.fullmatch(r"id\d+", places[old][1])]  # Sphinx numbers a repeated heading.
-    assert not lost, f"Run `make chapter`, or if the change is already committed, give {lost} a successor in {TABLE}."
+    assert not lost, (
+        f"Run `make chapter`, and if the change is already committed, name {lost} in REDIRECT."
+    )
 
 
 @pytest.mark.parametrize("page", PAGES)

@@ -11,7 +11,7 @@ from html import unescape
 import pytest
 
 from book._ext.bets import BET
-from book._ext.old_anchors import destination
+from book.anchors import destination
 from book.definitions import Passage, definition
 from tests.book.test_glossary import ENTRIES, words
 from tests.book.test_links import PAGES, REDIRECTS, links_on, notebook_of, prose_of

@@ -4,7 +4,6 @@ import ast
 import io
 import re
 import sys
-import tomllib
 from contextlib import ExitStack, redirect_stdout
 from dataclasses import dataclass
 from types import ModuleType
@@ -15,7 +14,7 @@ import pytest
 from book.kernel.needs import code_of, needs
 from distlib import _listing, claims
 from distlib.figures.figure import taken
-from tests.chapters import expected_path, experiments_path
+from tests.chapters import experiments_path
 from tests.compiling import with_source
 from tests.repository import ROOT, code_cells, python_of, read, short
 
@@ -51,10 +50,9 @@ def cells_of(chapter):
     return [python_of(cell) for cell in cells], tagged
 
 
-def expected(chapter):
-    """Return the chapter's file in `expected/`, which it needs only if it has something to list there."""
-    path = expected_path(chapter)
-    return tomllib.loads(path.read_text(encoding="utf-8")) if path.exists() else {}
+def metadata_of(chapter):
+    """Return the metadata of each of a chapter's code cells."""
+    return [cell["metadata"] for cell in code_cells(read(ROOT / "chapters" / f"{chapter}.ipynb"))]
 
 
 def parameters(source):

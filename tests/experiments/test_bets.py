@@ -1,20 +1,17 @@
 """If a reader changes a number in the cell that settles a bet, the later claims follow it.
 
-Some edits change how a cell works, rather than a number in its story. The chapter's file in `expected/` excludes those
-by quoting a piece of the edited line::
+Some edits change how a cell works, rather than a number in its story. The cell's metadata excludes those by
+quoting a piece of the edited line::
 
-    [bet]
-    skip = ["axis=2"]
+    "not_varied": ["axis=2"]
 """
 
 import ast
 
 import pytest
 
-from tests.chapters import expected_path
-from tests.experiments.editing import cells_of, expected, run_edited
+from tests.experiments.editing import cells_of, metadata_of, run_edited
 from tests.experiments.test_sweep import NAMES
-from tests.repository import short
 
 
 def another(number):
@@ -34,8 +31,8 @@ def numbers_in(source):
 
 def all_cases():
     for chapter in NAMES:
-        skipped = expected(chapter).get("bet", {}).get("skip", ())
-        for cell, source in enumerate(cells_of(chapter)[0]):
+        for cell, (source, metadata) in enumerate(zip(cells_of(chapter)[0], metadata_of(chapter), strict=True)):
+            skipped = metadata.get("not_varied", ())
             for node in numbers_in(source) if "your bet" in source else ():
                 line = source.splitlines()[node.lineno - 1].encode()
                 before, after = line[: node.col_offset].decode(), line[node.end_col_offset :].decode()
@@ -53,6 +50,6 @@ def test_another_number_in_a_bet_crosses_no_claim(chapter, cell, row, line):
     sources[cell] = "\n".join(lines)
     outcome = run_edited(sources, cell)
     assert "✗" not in outcome.marks, (
-        "Make the claim use the bet's variables. If this number isn't part of the story, skip it under [bet] in "
-        f"{short(expected_path(chapter))}.\n{outcome.text}"
+        "Make the claim use the bet's variables. If this number isn't part of the story, quote its line under "
+        f"`not_varied` in the cell's metadata.\n{outcome.text}"
     )

@@ -4,11 +4,10 @@ The variations come from the parameters in the cell's first paragraph. Each numb
 each distribution is also given a heavy tail and made constant, `loss_probability` becomes 5 %, and any other parameter
 takes the example in its comment. For `faults` that is a crash, and the same node is also paused.
 
-The chapter's file in `expected/` lists the variations whose results differ from the model, or for which it has no
-value. A table is named after the experiment's position in the chapter, and gives the reason for each::
+The cell's metadata lists the variations whose results differ from the model, or for which it has no value, and gives
+the reason for each::
 
-    [experiment.0]
-    'loss_probability = 0.05' = "The model assumes that no message is lost."
+    "disagrees": {"loss_probability = 0.05": "The model assumes that no message is lost."}
 """
 
 import ast
@@ -18,17 +17,17 @@ import traceback
 import pytest
 import tqdm
 
-from tests.chapters import expected_path
-from tests.experiments.editing import cells_of, expected, experiment, parameters
-from tests.repository import short
-from tests.test_chain_of_bets import CHAPTERS
+from tests.chapters import chapter_named
+from tests.experiments.editing import cells_of, experiment, metadata_of, parameters
+from tests.repository import NOTEBOOKS, is_draft
 
-NAMES = [page.removeprefix("chapters/") for page in CHAPTERS]
+WITHOUT_A_MODEL = ("lab_", "index", "project", "questions", "summary")
+NAMES = [chapter_named(path) for path in NOTEBOOKS if not (is_draft(path) or path.stem.startswith(WITHOUT_A_MODEL))]
 EXPECTED = {
-    (chapter, int(which), *variation.split(" = ", 1))
+    (chapter, which, *variation.split(" = ", 1))
     for chapter in NAMES
-    for which, reasons in expected(chapter).get("experiment", {}).items()
-    for variation in reasons
+    for which, cell in enumerate(cells_of(chapter)[1])
+    for variation in metadata_of(chapter)[cell].get("disagrees", ())
 }
 
 
@@ -89,7 +88,7 @@ def test_an_experiment_begins_with_one_parameter_on_each_line(chapter):
 @pytest.mark.parametrize("chapter", NAMES)
 def test_every_expected_disagreement_is_a_variation(chapter):
     stale = [case for case in EXPECTED - {*CASES} if case[0] == chapter]
-    assert not stale, f"No experiment has these variations. Update {short(expected_path(chapter))}."
+    assert not stale, "The experiment has no such variations. Update `disagrees` in its cell's metadata."
 
 
 @pytest.mark.sweep
@@ -118,7 +117,7 @@ def test_an_experiment_agrees_with_its_model_unless_it_is_expected_not_to(chapte
         return
     doubt = re.search("model is too high|search is inconclusive", " ".join(outcome.text.split()))
     disagrees = not outcome.marks or "✗" in outcome.marks or doubt
-    entry = f"'{name} = {value}' under [experiment.{which}] in {short(expected_path(chapter))}"
+    entry = f"'{name} = {value}' under `disagrees` in the cell's metadata"
     if (chapter, which, name, value) in EXPECTED:
         assert disagrees, f"The model now agrees, so remove {entry}.\n{outcome.text}"
     else:

@@ -1,14 +1,12 @@
 """A link to a heading, a claim or a glossary term of a release still leads to its place."""
 
-import json
 import re
 
 import pytest
 
-from book._ext.old_anchors import destination
+from book.anchors import destination, read_table
 from tests.book.conftest import book  # noqa: F401
 from tests.promise.records import ANCHORS, read
-from tests.repository import ROOT
 
 
 @pytest.mark.parametrize("edition", ["", "zh"])
@@ -18,12 +16,12 @@ def test_every_released_anchor_is_still_on_its_page(book, edition):  # noqa: F81
         html = (book / edition / f"{page}.html").read_text(encoding="utf-8")
         if "location.replace" not in html[:400]:  # An untranslated page redirects to the English one, anchor included.
             missing += [f"{page}#{anchor}" for anchor in {*anchors} - {*re.findall(r' id="([^"]*)"', html)}]
-    assert missing == [], "give each of these anchors a successor in book/old_anchors.json"
+    assert missing == [], "give each of these anchors a successor (see book/anchors.py)"
 
 
 @pytest.mark.parametrize("edition", ["", "zh"])
 def test_an_anchor_that_moved_to_another_page_leads_to_a_place_on_that_page(book, edition):  # noqa: F811
-    table = json.loads((ROOT / "book/old_anchors.json").read_text(encoding="utf-8"))
+    table = read_table()
     moved = [(page, old) for page, anchors in table.items() for old, target in anchors.items() if "#" in target]
     assert moved
     for page, anchor in (destination(table, *place) for place in moved):

@@ -6,7 +6,7 @@ import shutil
 
 import pytest
 
-from book._ext.old_anchors import destination
+from book.anchors import destination
 from tests.book.test_links import LINK, REDIRECTS, notebook_of, prose_of
 from tests.repository import ROOT
 from tools import contents

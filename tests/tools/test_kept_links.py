@@ -7,7 +7,7 @@ import nbformat
 import pytest
 from nbformat.v4 import new_markdown_cell, new_notebook
 
-from book._ext.old_anchors import destination
+from book.anchors import destination
 from tests.repository import ROOT
 from tools._lab import links, old_workbooks
 from tools._lab.old_workbooks import migrate

@@ -7,6 +7,7 @@ import sys
 import nbformat
 import pytest
 
+from book.anchors import read_table
 from distlib.claims import MIME_TYPE
 from tests.repository import ROOT
 from tools import chapter
@@ -37,9 +38,10 @@ def root(tmp_path):
 
 def redirects(root, earlier, now, name="raft", **named):
     path = root / f"chapters/{name}.ipynb"
-    path.write_text(json.dumps(now), encoding="utf-8")
+    metadata = json.loads(path.read_bytes())["metadata"] if path.exists() else {}
+    path.write_text(json.dumps(now | {"metadata": metadata}), encoding="utf-8")
     write_redirects(root, path, earlier, named)
-    return json.loads((root / "book/old_anchors.json").read_bytes()).get(f"chapters/{name}", {})
+    return read_table(root).get(f"chapters/{name}", {})
 
 
 def test_an_anchor_follows_its_cell_but_a_deleted_section_gets_no_guess(root):
@@ -84,21 +86,22 @@ def test_a_redirect_that_cannot_work_is_refused(root, old, target):
 
 @pytest.mark.parametrize("is_by_hand", [False, True])
 def test_the_command_fails_until_a_lost_heading_has_a_target(root, monkeypatch, capsys, is_by_hand):
-    def saved(text):
-        return chapter.canonical(nbformat.v4.new_notebook(cells=[nbformat.v4.new_markdown_cell(text, id="a")]))
+    def saved(text, **metadata):
+        cells = [nbformat.v4.new_markdown_cell(text, id="a")]
+        return chapter.canonical(nbformat.v4.new_notebook(cells=cells, metadata=metadata))
 
     monkeypatch.setattr(chapter, "CHAPTERS", root / "chapters")
     monkeypatch.setattr(chapter, "run", lambda *_: None)
     monkeypatch.setattr(chapter, "_committed", lambda path: saved("# Raft\n## Recap\nOld words."))
-    path, table = root / "chapters/raft.ipynb", root / "book/old_anchors.json"
+    path = root / "chapters/raft.ipynb"
     path.write_text(saved("# Raft\n## Summary\nA new text."), encoding="utf-8")
     assert chapter.main([str(path)]) == 1
     assert 'REDIRECT="recap=NEW"' in capsys.readouterr().out
     expected = {"chapters/raft": {"recap": "summary"}}
     if is_by_hand:
-        table.write_text(json.dumps(expected), encoding="utf-8")
+        path.write_text(saved("# Raft\n## Summary\nA new text.", book={"old_anchors": {"recap": "summary"}}), "utf-8")
     assert chapter.main([str(path), *([] if is_by_hand else ["--redirect=recap=summary"])]) == 0
-    assert json.loads(table.read_bytes()) == expected
+    assert read_table(root) == expected
 
 
 def test_second_thoughts_leave_no_dead_redirect(root):
@@ -115,7 +118,7 @@ def test_a_renamed_heading_is_redirected_although_no_output_changes(root, monkey
     monkeypatch.setattr(chapter, "_committed", lambda path: text)
     (root / "chapters/raft.ipynb").write_text(text.replace("Latency", "Delay"), encoding="utf-8")
     assert chapter.main([str(root / "chapters/raft.ipynb")]) == 0
-    assert json.loads((root / "book/old_anchors.json").read_bytes()) == {"chapters/raft": {"latency": "delay"}}
+    assert read_table(root) == {"chapters/raft": {"latency": "delay"}}
 
 
 def test_a_link_in_jupyterlab_follows_a_renamed_heading():

@@ -1,4 +1,4 @@
-"""Write the entries of `book/old_anchors.json` that keep links to an edited chapter working.
+"""Write the `old_anchors` in an edited chapter's metadata, which keep links to it working.
 
 We choose a heading's target only if its section was renamed or moved. After a rewrite, only the author knows where the
 subject went. A lost claim follows its section, unless it was renamed or moved too.
@@ -15,7 +15,7 @@ from typing import Any, NamedTuple
 
 from docutils.nodes import make_id
 
-from book._ext.old_anchors import TABLE, destination
+from book.anchors import KEY, destination, read_table
 from distlib.claims import MIME_TYPE
 
 Anchors = dict[str, str]
@@ -138,7 +138,7 @@ def write_redirects(root: Path, path: Path, earlier: Mapping[str, Any], named: M
     now = chapters[page]
     faults = {old: _fault(page, old, target, chapters) for old, target in named.items()}
     added = {old: target for old, target in named.items() if not faults[old]}
-    table = json.loads((root / TABLE).read_bytes())
+    table = read_table(root)
     listed = table.get(page, {})
     table[page] = {old: target for old, target in listed.items() if old not in now} | added
     unresolved = []
@@ -151,7 +151,16 @@ def write_redirects(root: Path, path: Path, earlier: Mapping[str, Any], named: M
         elif target != table[page].get(lost):
             added[lost] = table[page][lost] = target
     if table[page] != listed:
-        text = json.dumps({name: entries for name, entries in table.items() if entries}, ensure_ascii=False, indent=1)
-        (root / TABLE).write_text(f"{text}\n", encoding="utf-8", newline="\n")
+        _store(path, table[page])
     headings = [anchor for anchor in now if not _is_claim(anchor)]
     return Redirects(added, [*filter(None, faults.values())], unresolved, headings)
+
+
+def _store(path: Path, entries: Mapping[str, str]) -> None:
+    notebook = json.loads(path.read_bytes())
+    facts = notebook.setdefault("metadata", {}).setdefault("book", {})
+    facts[KEY] = entries
+    if not entries:
+        del facts[KEY]
+    text = json.dumps(notebook, ensure_ascii=False, indent=1, sort_keys=True)
+    path.write_text(f"{text}\n", encoding="utf-8", newline="\n")

@@ -1,7 +1,7 @@
 """Point a notebook's links at cells, and keep them right when the reader keeps some chapters through an update.
 
 JupyterLab doesn't know the book's anchors, but it can follow a link to a cell's ID, which is the same in both editions.
-IDs change when a chapter is rewritten, whereas `book/old_anchors.json` keeps every anchor working. Each cell therefore
+IDs change when a chapter is rewritten, whereas `book/anchors.py` keeps every anchor working. Each cell therefore
 notes in its metadata which anchors its links stand for.
 
 Releases 0.8.0 to 0.12.0 made no such note, so `released_links.json` holds their anchors, by chapter and ID. Where an ID
@@ -17,11 +17,11 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from book._ext.old_anchors import TABLE, destination
+from book.anchors import destination, read_table
 from tools._lab.sections import anchors_in, cells_by_anchor
 
 ROOT = Path(__file__).resolve().parents[2]
-REDIRECTS = json.loads((ROOT / TABLE).read_bytes())
+REDIRECTS = read_table()
 RELEASED = json.loads(Path(__file__).with_name("released_links.json").read_bytes())
 ANCHORS = "anchors"
 """The key in a cell's metadata under which each link's address has its anchor."""
