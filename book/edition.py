@@ -141,6 +141,9 @@ class Edition:
             raise EditionError(f"The table of contents {self.toc} can't be read: {error}") from None
         self.meta: dict[str, Any] = site_map.meta
         """The file's entry `meta`, which Jupyter Book ignores."""
+        self._full_edition = str(self.meta.get("full_edition") or "")
+        if self._full_edition and not re.fullmatch(r"https?://[^\s?#]+", self._full_edition):
+            raise EditionError(f"In {self.toc}, `full_edition` must be an address such as https://example.org/")
         self.cover = self._listed(site_map, site_map.root.docname)
         self.parts = [Part(tree.caption, tuple(self._below(site_map, tree.items))) for tree in site_map.root.subtrees]
         self.pages = [self.cover, *(page for part in self.parts for page in part.pages)]
@@ -181,11 +184,9 @@ class Edition:
 
     def address_elsewhere(self, name: str, anchor: str = "", language: str = "en") -> str | None:
         """Return an omitted page's address in the full edition, or None unless `meta` has the key `full_edition`."""
-        if not (site := self.meta.get("full_edition")):
+        if not self._full_edition:
             return None
-        if not re.fullmatch(r"https?://[^\s?#]+", str(site)):
-            raise EditionError(f"In {self.toc}, `full_edition` must be an address such as https://example.org/")
-        folder = site.removesuffix("book/index.html").removesuffix("index.html").rstrip("/")
+        folder = self._full_edition.removesuffix("book/index.html").removesuffix("index.html").rstrip("/")
         return f"{folder}/{'' if language == 'en' else 'zh/'}{name}.html{'#' if anchor else ''}{anchor}"
 
     def next_bet(self, name: str) -> Page | None:
@@ -226,3 +227,18 @@ def all_pages(root: Path = ROOT) -> list[Page]:
     paths = [*root.glob("book/*.md"), *root.glob("chapters/**/*.ipynb")]
     kept = (path for path in sorted(paths) if ".ipynb_checkpoints" not in path.parts)
     return [Page(path.relative_to(root).with_suffix("").as_posix(), path) for path in kept]
+
+
+def main() -> None:
+    """Read the edition that `TOC` selects, and exit with the remedy if it can't be built."""
+    try:
+        edition = Edition()
+        for page in edition.pages:
+            edition.prerequisites(page)
+        print(f"{edition.toc.name} lists {len(edition.pages)} pages.")
+    except EditionError as error:
+        raise SystemExit(str(error)) from None
+
+
+if __name__ == "__main__":
+    main()

@@ -1,7 +1,7 @@
 """Number the chapters, their sections, figures and exercises, so that a teacher can assign them.
 
-The numbers follow from `_toc.yml` and the headings, so both editions, the slides and the PDF agree. No address contains
-them. Sphinx's own numbering would also count each topic's introduction as a chapter.
+The numbers follow from the edition and the headings, so both languages, the slides and the PDF agree. No address
+contains them. Sphinx's own numbering would also count each topic's introduction as a chapter.
 
 An exercise is written ``**2. Title.**`` under one of the headings in `EXERCISES`, and its solution is in the plain
 ``<details>`` that follows. In chapter 9, they begin with "Exercise 9.2." and "9.2", because the PDF separates them.

@@ -15,6 +15,7 @@ from __future__ import annotations
 import posixpath
 import re
 from functools import cache
+from html import escape
 from pathlib import Path
 from typing import Any
 
@@ -23,6 +24,7 @@ from sphinx.application import Sphinx
 from sphinx.environment import BuildEnvironment
 from sphinx.util import logging
 
+from book._ext.listed_pages import edition_of
 from book.anchors import Table, destination, read_table
 
 logger = logging.getLogger(__name__)
@@ -69,8 +71,11 @@ def add_old_anchors(app: Sphinx, doctree: nodes.document, page: str) -> None:
         elif old in elements:
             continue
         elif new_page != page:
+            if (home := edition_of(app).find(new_page)) is None:
+                logger.warning("the old anchor #%s leads to %s, which doesn't exist", old, new_page, location=page)
+                continue
             address = f"{app.builder.get_relative_uri(page, new_page)}#{anchor}"
-            link = f'<a class="has-moved" id="{old}" href="{address}">→ {app.env.titles[new_page].astext()}</a>'
+            link = f'<a class="has-moved" id="{old}" href="{address}">→ {escape(home.title)}</a>'
             doctree += nodes.raw("", link, format="html")
         else:
             elements[anchor]["ids"].append(old)

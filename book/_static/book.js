@@ -42,11 +42,16 @@ const book = {
     const parts = [...document.querySelector("article h1").childNodes].filter((node) => !node.matches?.(".section-number, .headerlink"));
     return parts.map((node) => node.textContent).join("").trim();
   },
+  /* Return the address of a page such as "book/puzzles", or null if this edition omits it and names no full edition. */
+  addressOf: (page) => {
+    const omitted = JSON.parse(document.querySelector("meta[name=omitted-pages]")?.content ?? "{}");
+    return page in omitted ? omitted[page] : new URL(`${document.documentElement.dataset.content_root}${page}.html`, location.href).href;
+  },
   /* Return the notice that replaces a cell's controls if the page was opened as a file, where Python can't start. */
   fileNotice: () => {
-    const manual = `${document.documentElement.dataset.content_root}book/how_to_read.html#run-it-yourself`;
+    const manual = book.addressOf("book/how_to_read")?.concat("#run-it-yourself");
     const words = `This page was opened as a file, so it can't run your edits. To edit and run the code, <a href="${manual}">open the book with <code>make read</code></a>.`;
-    return `<p class="live file-notice" role="note">${words}</p>`;
+    return `<p class="live file-notice" role="note">${manual ? words : words.replace(/<\/?a\b.*?>/g, "")}</p>`;
   },
 };
 

@@ -93,9 +93,7 @@ def test_a_chapter_keeps_or_redirects_its_released_anchors(page):
     places = {old: destination(REDIRECTS, page, old) for old in {*released, *REDIRECTS.get(page, ())}}
     lost = [old for old, (home, anchor) in places.items() if home in PAGES and anchor not in anchors(home)]
     lost = [old for old in lost if not re.fullmatch(r"id\d+", places[old][1])]  # Sphinx numbers a repeated heading.
-    assert not lost, (
-        f"Run `make chapter`, and if the change is already committed, name {lost} in REDIRECT."
-    )
+    assert not lost, f"Run `make chapter`, and if the change is already committed, name {lost} in REDIRECT."
 
 
 @pytest.mark.parametrize("page", PAGES)
