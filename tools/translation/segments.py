@@ -276,7 +276,7 @@ def in_notebook(
     headings: list[str] | None = None,
     after_cell: Callable[[dict[str, Any]], None] = lambda _: None,
 ) -> None:
-    """Translate a notebook's Markdown, the prose in its code, and its outputs. Pass each finished cell on."""
+    """Translate a notebook's Markdown, the prose in its code, its outputs and its bet. Pass each finished cell on."""
     shown = "\n".join(_shown(notebook))
     defined = _defined_strings("".join(cell["source"]) for cell in notebook["cells"] if cell["cell_type"] == "code")
     for cell in notebook["cells"]:
@@ -288,6 +288,8 @@ def in_notebook(
             for output in cell["outputs"]:
                 _in_cell_output(output, say_program)
         after_cell(cell)
+    if "bet" in (facts := notebook.get("metadata", {}).get("book", {})):
+        facts["bet"] = in_markdown(facts["bet"], say)
 
 
 def _in_cell_output(output: dict[str, Any], say: Say) -> None:
