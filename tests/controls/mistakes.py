@@ -64,7 +64,7 @@ class Without(Mistake):
         return self.omission
 
     def in_nodes(self, nodes, namespace):
-        name, omitted = self.omission.split(".", 1)
+        name, _, omitted = self.omission.partition(".")
         correct = class_named(name, nodes)
         return {
             correct: altered(correct, leaving_out(lambda handler, effect: f"{handler}: {named(effect)}" == omitted))
@@ -127,7 +127,7 @@ def nested_code(code):
 
 def class_named(name, nodes):
     classes = {type(node).__name__: type(node) for node in nodes.values()}
-    assert name in classes, f"the instance has no {name}, only {', '.join(classes)}"
+    assert name in classes, f"The claim's nodes include no {name}. In its control, name one of {[*classes]}."
     return classes[name]
 
 

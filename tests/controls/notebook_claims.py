@@ -10,10 +10,10 @@ from distlib import _hooks, explore, stress
 from distlib._answer.teller import SENTENCES
 from distlib.analysis._stress import counterexample, search
 from distlib.claims import MIME_TYPE
-from tests.chapters import controls_path
 from tests.compiling import with_source
 from tests.controls.mistakes import converted
-from tests.repository import ROOT, code_cells, python_of, read, short
+from tests.controls.written import as_list, mistakes_from
+from tests.repository import ROOT, code_cells, python_of, read
 
 PROPERTY_KINDS = ("always", "sometimes", "eventually_possible", "eventually")
 RARE_FACTOR = 30
@@ -54,9 +54,26 @@ def stressed_claims(chapter):
     return [name for name, (_, words) in checked_claims(chapter).items() if words in titles]
 
 
+def entries_in(cell):
+    """Return what a cell's metadata has for each of those claims: its mistakes, or its name in the chapter's table."""
+    return as_list(cell["metadata"].get("controls", []))
+
+
 def names_in(cell):
-    """Return the names that a cell's metadata gives to those claims."""
-    return cell["metadata"].get("controls", [])
+    """Return the names of those claims. A claim whose mistakes are in the cell goes by its words."""
+    titles = iter(titles_in(cell))
+    pairs = ((entry, next(titles, "")) for entry in entries_in(cell))
+    return [entry if isinstance(entry, str) else words for entry, words in pairs]
+
+
+def controls_in(chapter):
+    """Return the mistakes that a notebook itself holds, by the name of their claim."""
+    return {
+        name: mistakes_from(entry)
+        for cell in cells_of(chapter)
+        for name, entry in zip(names_in(cell), entries_in(cell), strict=True)
+        if not isinstance(entry, str) and len(entries_in(cell)) == len(titles_in(cell))
+    }
 
 
 def checked_claims(chapter):
@@ -155,7 +172,7 @@ def show_failure(chapter, name, mistake, results):
     if mistake.breaks is None:
         assert {"checked", "predicted"} <= results.keys(), (
             f"The claim {name!r} checks properties, so its control must say which one fails. "
-            f'Add breaks="the name of that property" to {str(mistake)!r} in {short(controls_path(chapter))}.'
+            f"Give the control {str(mistake)!r} that property's name as `breaks`."
         )
         return results["checked"] != results["predicted"]
     if "checked" not in results:
@@ -168,6 +185,7 @@ def show_failure(chapter, name, mistake, results):
 def only(name, options):
     """Return the options of a search with the same bounds that stops as soon as one property fails."""
     properties = {kind: {name: options[kind][name]} for kind in PROPERTY_KINDS if name in options.get(kind, ())}
-    assert properties, f"the claim doesn't check a property named {name!r}, so update the control's `breaks`"
+    names = [each for kind in PROPERTY_KINDS for each in options.get(kind, ())]
+    assert properties, f"The claim has no property named {name!r}. Set the control's `breaks` to one of {names}."
     bounds = {option: value for option, value in options.items() if option not in PROPERTY_KINDS}
     return bounds | properties | {"stop_at_violation": True}

@@ -3,14 +3,14 @@
 An instance may be too small to need the rule that it is cited for, and then its check proves nothing about that rule.
 If a control doesn't fail, enlarge the instance or narrow the claim's words. Claims that use `stress` have controls too.
 
-A cell's metadata gives a short name to each of its checked claims, in the order in which they are printed::
+A cell's metadata has one entry for each of its checked claims, in the order in which they are printed::
 
-    "metadata": {"controls": ["two-reads", "one-crash"]}
+    "metadata": {"controls": [{"without": "Server.on_acquire: save", "breaks": "one holder"}, "one-crash"]}
 
-The chapter's file in `tables/` maps those names to the mistakes that each claim rules out. You can reword a claim or
-move its cell without touching the table. If you move a claim to another cell, take its name along.
+An entry is a mistake, a list of mistakes, or a name. The chapter's file in `tables/` maps each name to mistakes that
+may patch or import the library. If you move a claim to another cell, take its entry along.
 
-The same file's `EDITS` maps the words of any claim in a `protocol-check` cell to edits that a reader might make, and
+The table's `EDITS` maps the words of any claim in a `protocol-check` cell to edits that a reader might make, and
 that the claim must notice. This is where a plain simulation gets its controls.
 
 When a control of a `protocol-check` cell fails, the chapter must have a sentence in `what_went_wrong` that says how.
@@ -30,6 +30,8 @@ from tests.controls.notebook_claims import (
     cells_of,
     claim_named,
     code_of,
+    controls_in,
+    entries_in,
     is_check,
     names_in,
     results_of,
@@ -42,8 +44,10 @@ from tests.repository import name_of, short
 
 @cache
 def table_of(chapter, name="CONTROLS"):
+    """Return the mistakes for each claim, from the chapter's table and from its notebook."""
     path = controls_path(chapter)
-    return getattr(import_module(name_of(path)), name, {}) if path.exists() else {}
+    table = getattr(import_module(name_of(path)), name, {}) if path.exists() else {}
+    return table | controls_in(chapter) if name == "CONTROLS" else table
 
 
 CLAIMS = [(chapter, name) for chapter in CHAPTERS for name in table_of(chapter)]
@@ -68,14 +72,17 @@ def test_every_checked_claim_has_a_name_and_a_control(chapter):
     for cell in cells_of(chapter):
         assert len(names_in(cell)) == len(titles_in(cell)), (
             f'The cell {cell["id"]!r} prints the checked claims {titles_in(cell)}, but its metadata "controls" is '
-            f"{names_in(cell)}. List one short name there for each claim, in the same order. If you have edited the "
-            "cell, run `make chapter` first."
+            f"{entries_in(cell)}. List one entry there for each claim, in the same order, such as "
+            '{"old": "code", "new": "faulty code", "breaks": "a property"}. If you have edited the cell, run '
+            "`make chapter` first."
         )
     names = [name for cell in cells_of(chapter) for name in names_in(cell)]
     repeated = {name for name in names if names.count(name) > 1}
-    assert not repeated, 'Each of these names is given to several claims. Change one in its cell\'s "controls".'
+    assert not repeated, f"Several claims go by {repeated}. Change the words of one, or its name in `controls`."
     missing = [name for name in names if not table_of(chapter).get(name)]
-    assert not missing, f"Add a mistake for each of these claims to CONTROLS in {short(controls_path(chapter))}."
+    assert not missing, (
+        f'In their cells\' "controls", replace the entries for {missing} with mistakes that they rule out.'
+    )
 
 
 @pytest.mark.parametrize("chapter", CHAPTERS)
@@ -96,7 +103,7 @@ def test_the_code_that_a_control_quotes_still_exists(chapter):
             with mistake.in_package():
                 code = "\n".join(mistake.in_cells(code_of(chapter)))
             missing = [name for name in mistake.notebook_names() if f"class {name}(" not in code]
-            assert not missing, f"The notebook lacks these classes. Update {short(controls_path(chapter))}."
+            assert not missing, f"The notebook lacks the classes {missing}. Define them, or update the control."
 
 
 @pytest.mark.slow
@@ -105,7 +112,10 @@ def test_a_check_fails_with_the_mistake_that_it_rules_out(chapter, name, mistake
     (position, words), namespace = claim_named(chapter, name), {}
     with Wording(words, lambda: namespace).watching(is_limited=False):
         results = results_of(chapter, name, mistake, RARE_FACTOR if mistake.is_rare else 1, namespace)
-        assert show_failure(chapter, name, mistake, results), "enlarge the instance, or narrow the claim's words"
+        assert show_failure(chapter, name, mistake, results), (
+            f"The claim {words!r} still holds with the mistake {str(mistake)!r}. Check that the control is a real "
+            "mistake, and then enlarge the instance or narrow the claim's words."
+        )
         if is_check(cells_of(chapter)[position]):
             with mistake.in_package(), pytest.raises(Failure) as raised:
                 claim(words, **results)
