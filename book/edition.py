@@ -161,8 +161,10 @@ class Edition:
 
     def _listed(self, site_map: SiteMap, entry: str) -> Page:
         if (page := find_page(entry, self.root)) is None:
-            alike = difflib.get_close_matches(entry, [page.name for page in all_pages(self.root)], n=1)
-            advice = f"Did you mean {alike[0]}?" if alike else "Give its path from the book's folder."
+            names = [page.name for page in all_pages(self.root)]
+            alike = [name for name in names if Path(name).stem == Path(entry).stem]
+            alike = alike or difflib.get_close_matches(entry, names, n=1, cutoff=0.8)
+            advice = f"Did you mean {' or '.join(alike)}?" if alike else "Give its path from the book's folder."
             raise EditionError(f"{self.toc} lists {entry}, but there is no such page. {advice}")
         return Page(page.name, page.path, site_map[entry].title)
 
