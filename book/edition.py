@@ -192,10 +192,14 @@ class Edition:
         return f"{folder}/{'' if language == 'en' else 'zh/'}{name}.html{'#' if anchor else ''}{anchor}"
 
     def next_bet(self, name: str) -> Page | None:
-        """Return the chapter whose bet a page poses at its end. Only a lab or a chapter with a bet poses one."""
+        """Return the chapter whose bet a page poses at its end. It needs a bet or a teaser, or must be a lab."""
         page = self._by_name[name]
-        later = self.pages[self.pages.index(page) + 1 :] if page.is_lab or "bet" in page.facts else []
-        return next((other for other in later if "bet" in other.facts), None)
+        poses_one = page.is_lab or page.facts.keys() & {"bet", "teaser"}
+        later = self.pages[self.pages.index(page) + 1 :] if poses_one else []
+        following = next((other for other in later if other.facts.get("bet")), None)
+        if following and not isinstance(following.facts["bet"], str):
+            raise EditionError(f'In the metadata of {following.file}, write one text, as in: "bet": "How many?"')
+        return following
 
     def prerequisites(self, page: Page) -> list[Page]:
         """Return the chapters that a page builds on directly, including those that the edition omits."""

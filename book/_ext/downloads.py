@@ -9,8 +9,10 @@ from typing import Any
 from nbformat.v4 import new_code_cell, new_markdown_cell, to_notebook
 from sphinx.application import Sphinx
 
+from book._ext.listed_pages import edition_of
 from book.cells import TAUGHT
 from book.checks import collapse, english_cells, folded_cells
+from book.neighbours import add_neighbours
 from distlib.figures._folding import SHOW
 from tools._lab.folded_answers import fold_results
 from tools._lab.folded_outputs import fold_output
@@ -55,6 +57,7 @@ def prepare_downloads(app: Sphinx, exception: Exception | None) -> None:
         if notebook["cells"][0].get("id") != "needs":
             page, cells = path.relative_to(sources).with_suffix("").as_posix(), notebook["cells"]
             collapse(cells, folded_cells(english_cells(page) if language == "zh_CN" else cells))
+            add_neighbours(cells, page, edition_of(app), language)
             prepared = for_download(notebook, language)
             path.write_text(json.dumps(prepared, ensure_ascii=False, indent=1), encoding="utf-8")
 
