@@ -18,8 +18,8 @@ from distlib.planning.repair import RepairChain
 from distlib.planning.staleness import LEVELS, miss_probability
 
 if TYPE_CHECKING:
-    from distlib.planning._loading import Report, load_deployment
-    from distlib.planning._outages.result import replay_outages
+    from distlib.planning._command.loading import Report, load_deployment
+    from distlib.planning._command.outages.result import replay_outages
 
 __all__ = [
     "Deployment",
@@ -52,7 +52,11 @@ __all__ = [
     "Report",
 ]
 
-_LATER = {"Report": "_loading", "load_deployment": "_loading", "replay_outages": "_outages.result"}
+_LATER = {
+    "Report": "_command.loading",
+    "load_deployment": "_command.loading",
+    "replay_outages": "_command.outages.result",
+}
 
 
 def __getattr__(name: str) -> Any:

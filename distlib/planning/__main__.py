@@ -10,10 +10,10 @@ import sys
 from pathlib import Path
 
 from distlib._console import interpreter, is_closed_pipe
-from distlib.planning import _config, _report
-from distlib.planning._files import MAX_BYTES, InputError
-from distlib.planning._outages import sources
-from distlib.planning._page import as_html, is_report
+from distlib.planning._command import config, report
+from distlib.planning._command.files import MAX_BYTES, InputError
+from distlib.planning._command.outages import sources
+from distlib.planning._command.page import as_html, is_report
 
 _EXAMPLE_NAME = "cluster.toml"
 _EXAMPLE = """\
@@ -81,7 +81,7 @@ def _parser() -> argparse.ArgumentParser:
     parser = argparse.ArgumentParser(
         prog="python -m distlib.planning",
         description="Predict a deployment's downtime, its latency in each client region, and the outages it survives.",
-        epilog=f"The limits are {_config.MAX_REPLICAS} replicas, {_config.MAX_CLIENTS} client regions and "
+        epilog=f"The limits are {config.MAX_REPLICAS} replicas, {config.MAX_CLIENTS} client regions and "
         f"{MAX_BYTES // 1000} kB per file, except that a list of outages can have {sources.MAX_ROWS:,} rows and "
         f"{sources.MAX_BYTES // 10**6} MB. The exit status is 0 on success, and 2 if the input is refused or in doubt.",
     )
@@ -114,11 +114,11 @@ def _print_report(path: Path, as_json: bool, page: Path | None) -> int:
     """Print the report, and return the exit status."""
     if page and page.is_file() and page.stat().st_size and not is_report(page):
         raise InputError(page, "The HTML page would overwrite this file, which isn't a report. Choose another name.")
-    plan = _config.read_plan(path)
-    results = _report.forecasts(plan)
+    plan = config.read_plan(path)
+    results = report.forecasts(plan)
     if page:
         page.write_text(as_html(plan, results), encoding="utf-8", errors="replace")
-    print(json.dumps(_report.as_data(plan, results), indent=2) if as_json else _report.as_text(plan, results))
+    print(json.dumps(report.as_data(plan, results), indent=2) if as_json else report.as_text(plan, results))
     sys.stdout.flush()
     doubts = [each.reason for each in plan.withheld if each.is_doubt]
     if doubts:

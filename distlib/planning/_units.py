@@ -8,7 +8,7 @@ import unicodedata
 from itertools import pairwise
 
 from distlib._time_units import SECONDS
-from distlib.planning._files import shortened
+from distlib.planning._wording import shortened
 
 _QUANTITY = re.compile(r"([+-]?[.,]?\d(?:[\d.,]|[ '’](?=\d{3}))*(?:[eE][+-]?\d+)?) ?(\D*)", re.ASCII)
 _PART_END = re.compile(r"(?<=[^\W\d_]) ?(?=\d)(?<![\d.][eE])")  # between "1m" and "30s", but not in "1e3"

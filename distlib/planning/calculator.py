@@ -8,7 +8,7 @@ from functools import lru_cache
 from typing import Any
 
 from distlib.figures.interactive import Dial, Frame, Interactive
-from distlib.planning import _pictures, _report
+from distlib.planning._command import pictures, report
 from distlib.planning._network import Duration, Pair
 from distlib.planning._units import duration
 from distlib.planning.availability import Failures
@@ -98,9 +98,9 @@ def _frame(replicas: int, placement: str, write: int | str, election: int | str,
     write_size = majority if isinstance(write, str) else write
     election_size = max(majority, replicas - write_size + 1) if isinstance(election, str) else election
     names = _names(replicas, placement)
-    if problem := _report.quorum_problem(replicas, write_size, election_size):
-        layout = _pictures.placement_map(names, _REGIONS, _ZONES, names[0])
-        drawing = _pictures.stacked(layout, _pictures.message("These quorums don't work", problem))
+    if problem := report.quorum_problem(replicas, write_size, election_size):
+        layout = pictures.placement_map(names, _REGIONS, _ZONES, names[0])
+        drawing = pictures.stacked(layout, pictures.message("These quorums don't work", problem))
         return Frame(drawing, problem)
     return _forecast_frame(names, write_size, election_size, **rates)
 
@@ -141,17 +141,17 @@ def _forecast_frame(
         read=at_least(election, names),
         clients=_REGIONS,
     )
-    forecast = _report.forecasts(_report.Plan("", system, leader=names[0], failover_seconds=failover))["write"]
-    drawing = _pictures.stacked(
-        _pictures.placement_map(names, _REGIONS, _ZONES, names[0]),
-        _pictures.downtime_bar(forecast),
-        _pictures.outage_list(forecast.spare),
-        _pictures.latency_plot("Writes completed", forecast.latencies),
+    forecast = report.forecasts(report.Plan("", system, leader=names[0], failover_seconds=failover))["write"]
+    drawing = pictures.stacked(
+        pictures.placement_map(names, _REGIONS, _ZONES, names[0]),
+        pictures.downtime_bar(forecast),
+        pictures.outage_list(forecast.spare),
+        pictures.latency_plot("Writes completed", forecast.latencies),
     )
     return Frame(drawing, _summary(forecast, write, election))
 
 
-def _summary(forecast: _report.Forecast, write: int, election: int) -> str:
+def _summary(forecast: report.Forecast, write: int, election: int) -> str:
     """Return the picture's main results in words, for screen readers and for print."""
     fatal = {place.count("/") for place, spare in forecast.spare.items() if spare < 0}
     survived = next((kind for depth, kind in enumerate(("region", "zone", "replica")) if depth not in fatal), None)

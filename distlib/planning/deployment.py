@@ -7,10 +7,11 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Literal, TypeAlias
 
-from distlib.planning import _batching, _commit, _description, _places, availability, placement, repair, staleness
+from distlib.planning import _description, _places, availability, batching, placement, repair, staleness
 from distlib.planning._network import Network, most_specific, most_specific_pair
 from distlib.planning.availability import HOURS_PER_YEAR, Downtime, Failures, _Component
 from distlib.planning.capacity import Strategy, optimal_strategy
+from distlib.planning.commit import etcd, paxos, quorum_read, quorum_write, raft, three_phase, two_phase
 from distlib.planning.latency import Distribution, Latency
 from distlib.planning.placement import Placement
 from distlib.planning.queueing import queueing_delay
@@ -250,7 +251,7 @@ class Deployment:
     def quorum_latency(self, client: str, operation: Operation = "write") -> Latency:
         """Return the latency of a Dynamo-style request, which goes to every replica and waits for a quorum."""
         self._check_place(client, "client")
-        model = _commit.quorum_write if operation == "write" else _commit.quorum_read
+        model = quorum_write if operation == "write" else quorum_read
         return model(self._network, self.quorum(operation), client)
 
     def raft_latency(
@@ -290,9 +291,9 @@ class Deployment:
 
         rule = self.quorum()
         if leader_saves_first and self._has_busy_disks(throughput):
-            commit = _batching.saves_first(network, rule, leader, throughput)
+            commit = batching.saves_first(network, rule, leader, throughput)
         else:
-            commit = _commit.raft(network, rule, leader, leader_saves_first)
+            commit = raft(network, rule, leader, leader_saves_first)
         return round_trip + self._under_load(commit, leader, throughput)
 
     def etcd_latency(self, client: str, leader: str, *, via: str = "", throughput: float = 0) -> Latency:
@@ -323,9 +324,9 @@ class Deployment:
             travel += network.message(member, leader)
         rule = self.quorum()
         if self._has_busy_disks(throughput):
-            commit = _batching.etcd(network, rule, leader, member, throughput)
+            commit = batching.etcd(network, rule, leader, member, throughput)
         else:
-            commit = _commit.etcd(network, rule, leader, member)
+            commit = etcd(network, rule, leader, member)
         return travel + self._under_load(commit, leader, throughput)
 
     def two_phase_commit_latency(self, client: str, coordinator: str) -> Latency:
@@ -335,7 +336,7 @@ class Deployment:
         participant is down, the transaction never commits and the latency is infinite.
         """
         participants = self._participants(client, coordinator)
-        commit = _commit.two_phase(self._network, participants, coordinator)
+        commit = two_phase(self._network, participants, coordinator)
         return self._network.round_trip(client, coordinator) + commit
 
     def three_phase_commit_latency(self, client: str, coordinator: str) -> Latency:
@@ -345,7 +346,7 @@ class Deployment:
         message. The coordinator still writes to its disk once.
         """
         participants = self._participants(client, coordinator)
-        commit = _commit.three_phase(self._network, participants, coordinator)
+        commit = three_phase(self._network, participants, coordinator)
         return self._network.round_trip(client, coordinator) + commit
 
     def paxos_commit_latency(self, client: str, coordinator: str, *, acceptors: Sequence[str] | None = None) -> Latency:
@@ -367,7 +368,7 @@ class Deployment:
             for place in acceptors:
                 self._check_place(place, "acceptors")
             rule = rule._given(down=[place for place in acceptors if self._is_down(place)])
-        commit = _commit.paxos(self._network, participants, rule, coordinator)
+        commit = paxos(self._network, participants, rule, coordinator)
         return self._network.round_trip(client, coordinator) + commit
 
     # ---- Staleness, capacity and placement ---------------------------------------------------------------------------

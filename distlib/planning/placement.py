@@ -21,7 +21,7 @@ from typing import Any, NamedTuple
 
 import numpy as np
 
-from distlib.planning import _commit
+from distlib.planning import commit
 from distlib.planning._network import Network
 from distlib.planning.availability import HOURS_PER_YEAR, _Component, _unavailability
 from distlib.planning.latency import _STEPS, CELLS, Latency, mixture, wait_for
@@ -137,7 +137,7 @@ class _Leader:
 
     def __init__(self, network: Network, leader: str, sites: Sequence[str], clients: Mapping[str, float]) -> None:
         self.clients = mixture([(weight, network.round_trip(client, leader)) for client, weight in clients.items()])
-        self.acknowledgements = _commit.raft_acknowledgements(network, sites, leader)
+        self.acknowledgements = commit.raft_acknowledgements(network, sites, leader)
         self._grids: dict[float, tuple[Any, dict[str, Any]]] = {}
 
     def latency(self, chosen: Sequence[str]) -> Latency:

@@ -12,7 +12,7 @@ import pytest
 from book import translation
 from book.translation import Words, in_html, in_its_language, in_lines
 from distlib.figures._wrapping import Block
-from distlib.planning import _pictures
+from distlib.planning._command import pictures
 from game import cell_to_board
 
 
@@ -61,7 +61,7 @@ def test_a_claim_that_wraps_after_its_title_is_translated_whole():
 def test_a_paragraph_that_a_drawing_wraps_is_translated_whole_and_wrapped_again():
     english = "Two election quorums can be disjoint, so Raft could elect two leaders in the same term."
     chinese = "两个选举 Quorum 可能不相交，因此 Raft 可能在同一任期选出两个主节点。"
-    told = in_html("".join(_pictures.message("", english).elements), {english: chinese}.get)
+    told = in_html("".join(pictures.message("", english).elements), {english: chinese}.get)
     lines = re.findall('<text x="0" y="[0-9]+">([^<]+)', told)
     assert len(lines) == 2
     assert "".join(lines).replace(" ", "") == chinese.replace(" ", "")

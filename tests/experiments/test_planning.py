@@ -11,7 +11,7 @@ import numpy as np
 import pytest
 
 from distlib.planning import Deployment, Failures, exercises, replay_outages
-from distlib.planning._outages.history import read_history
+from distlib.planning._command.outages.history import read_history
 from tests.experiments.editing import cells_of, edit, experiment, run_edited
 from tests.repository import ROOT, read
 

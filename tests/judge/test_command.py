@@ -9,7 +9,8 @@ from pathlib import Path
 
 import pytest
 
-from distlib.judge import command, main
+from distlib.judge import main
+from distlib.judge._files import command
 
 GOOD = "process,f,value,start,end\na,write,1,1,2\nb,read,1,3,4\n"
 BAD = GOOD.replace("read,1", "read,2")

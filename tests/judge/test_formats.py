@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 
 from distlib.judge import judge
-from distlib.judge.reading.edn import read_edn
+from distlib.judge._files.reading.edn import read_edn
 from tests.judge.reading import read_records
 
 

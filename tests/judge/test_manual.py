@@ -7,8 +7,8 @@ from pathlib import Path
 
 import pytest
 
-from distlib.judge.reading import parse
-from distlib.judge.reading.names import SYNONYMS
+from distlib.judge._files.reading import parse
+from distlib.judge._files.reading.names import SYNONYMS
 
 PAGE = (Path(__file__).parents[2] / "book" / "judge.md").read_text(encoding="utf-8")
 TABLE = PAGE.partition("## What it reads")[2].partition("\n\n")[2].partition("\n\n")[0]

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from distlib.judge import judge, main
-from distlib.judge.reading.edn import read_edn
+from distlib.judge._files.reading.edn import read_edn
 
 
 def log(*events: str) -> str:

@@ -1,7 +1,7 @@
 """Lists of outages, and a short way to replay them."""
 
 from distlib.planning import replay_outages
-from distlib.planning._outages.result import what_was_read
+from distlib.planning._command.outages.result import what_was_read
 
 YEAR = ("2025-01-01", "2026-01-01 06:00")
 """A period of exactly one mean year, so that an hour without a majority is 60 minutes a year."""

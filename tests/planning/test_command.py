@@ -14,8 +14,10 @@ from typing import Any
 import pytest
 from bs4 import BeautifulSoup
 
-from distlib.planning import _rates, _toml, _units
+from distlib.planning import _units
 from distlib.planning.__main__ import _main
+from distlib.planning._command import rates
+from distlib.planning._command.toml import _line_of
 from tests.repository import ROOT
 
 VERSION_1 = """\
@@ -413,7 +415,7 @@ def test_a_duration_can_be_written_as_in_go_or_prometheus(written: str, seconds:
     ],
 )
 def test_every_prefix_and_unit_of_a_rate_counts(written: str) -> None:
-    assert _rates.per_second(written) == pytest.approx(50_000)
+    assert rates.per_second(written) == pytest.approx(50_000)
 
 
 @pytest.mark.parametrize(
@@ -431,14 +433,14 @@ def test_every_prefix_and_unit_of_a_rate_counts(written: str) -> None:
 )
 def test_a_rate_with_a_word_that_would_be_ignored_is_refused(written: str, advice: str) -> None:
     with pytest.raises(ValueError, match=advice):
-        _rates.per_second(written)
+        rates.per_second(written)
 
 
 def test_lines_are_found_despite_strings_and_comments_that_look_like_syntax() -> None:
     text = 'a = """\n[x]\nb = 1"""  # [y\n\'c.d\'.e = [ # ]\n  1.5, [2],\n  {f = "#,]"},\n]\n[[g]]\nh = 07:32:00\n'
     assert tomllib.loads(text)["c.d"]["e"][2] == {"f": "#,]"}
     keys = [("a",), ("c.d", "e", 1), ("c.d", "e", 2, "f"), ("g", 0, "h")]
-    assert [_toml._line_of(each, text) for each in keys] == [1, 5, 6, 9]
+    assert [_line_of(each, text) for each in keys] == [1, 5, 6, 9]
 
 
 # ---- Refusals --------------------------------------------------------------------------------------------------------

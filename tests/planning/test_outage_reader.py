@@ -8,7 +8,7 @@ from types import SimpleNamespace
 import numpy as np
 import pytest
 
-from distlib.planning._outages import names, sources
+from distlib.planning._command.outages import names, sources
 from tests.planning.outage_lists import PLAIN, YEAR, report
 
 ROWS = [("a", 100, 200), ("b", 104, 110), ("c", 150, 152)]

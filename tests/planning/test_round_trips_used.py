@@ -6,8 +6,8 @@ from random import Random
 
 import pytest
 
-from distlib.planning import _report
-from distlib.planning._config import read_plan
+from distlib.planning._command import report
+from distlib.planning._command.config import read_plan
 
 PLAN = """
 replicas = {replicas}
@@ -67,7 +67,7 @@ def test_a_link_that_the_matrix_lacks_is_shown_with_the_time_that_replaces_it(pl
 def test_a_long_table_is_cut_short_but_keeps_a_row_from_each_source(plan_of):
     zones = [f"west/{name}" for name in "abcdefgh"]
     *pairs, _ = combinations(zones, 2)
-    rows = _report._round_trip_rows(plan_of(dict.fromkeys(pairs, 5), {"local": 1}, zones))
+    rows = report._round_trip_rows(plan_of(dict.fromkeys(pairs, 5), {"local": 1}, zones))
     assert len(rows) <= 16
     assert ["west/g and west/h", "1", "local"] in rows
 
