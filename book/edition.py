@@ -70,9 +70,14 @@ class Page:
         return self.name + self.path.suffix
 
     @property
+    def prose(self) -> str:
+        """Its Markdown."""
+        return self._text_and_facts[0]
+
+    @property
     def title(self) -> str:
         """Its first heading."""
-        if (heading := re.search(r"(?m)^# (.+)", self._text_and_facts[0])) is None:
+        if (heading := re.search(r"(?m)^# (.+)", self.prose)) is None:
             raise EditionError(f"{self.file} has no title. Begin it with one, as in: # Leases")
         return heading[1].strip()
 

@@ -16,7 +16,7 @@ from sphinx.environment import BuildEnvironment
 from sphinx.errors import ConfigError
 
 from book.edition import Edition, EditionError, all_pages
-from tools.contents import sources_of, with_chapters
+from tools.contents import in_edition, sources_of
 
 AFTER_THE_TOC_IS_READ = 901
 
@@ -37,10 +37,11 @@ def include_listed_pages(app: Sphinx, config: Config) -> None:
 
 
 def list_chapters(app: Sphinx, page: str, source: list[str]) -> None:
-    """Fill in a page's list of chapters. The Chinese sources already have theirs."""
+    """Make a page's lists follow the edition. The Chinese sources already do."""
     if app.config.language == "en":
-        source[0] = with_chapters(Path(app.srcdir), f"{page}.md", source[0])
-        for path in sources_of(Path(app.srcdir), f"{page}.md"):
+        file = Path(app.env.doc2path(page, base=False)).as_posix()
+        source[0] = in_edition(edition_of(app), file, source[0])
+        for path in sources_of(edition_of(app), file):
             app.env.note_dependency(str(path))
 
 

@@ -26,6 +26,7 @@ from sphinx.util import logging
 
 from book._ext.listed_pages import edition_of
 from book.anchors import Table, destination, read_table
+from book.entries import is_listing
 
 logger = logging.getLogger(__name__)
 
@@ -67,7 +68,10 @@ def add_old_anchors(app: Sphinx, doctree: nodes.document, page: str) -> None:
     for old in table.get(page, {}):
         new_page, anchor = destination(table, page, old)
         if new_page == page and anchor not in elements:
-            logger.warning("the old anchor #%s leads to #%s, which the page doesn't have", old, anchor, location=page)
+            if not is_listing(page):  # whose entries an edition may have dropped
+                logger.warning(
+                    "the old anchor #%s leads to #%s, which the page doesn't have", old, anchor, location=page
+                )
         elif old in elements:
             continue
         elif new_page != page:

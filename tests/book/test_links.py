@@ -12,6 +12,7 @@ import pytest
 
 from book._ext.ledger import rows_of, says
 from book.anchors import destination, read_table
+from book.edition import Edition
 from tests.chapters import CHAPTERS
 from tests.promise import records
 from tests.repository import ROOT, pages_in_order, read, source_of
@@ -34,7 +35,7 @@ def prose_of(page):
     if page in PAGES:
         text = "\n\n".join(source_of(cell) for cell in notebook_of(page)["cells"] if cell["cell_type"] == "markdown")
     else:
-        text = with_chapters(ROOT, f"{page}.md", (ROOT / f"{page}.md").read_text(encoding="utf-8"))
+        text = with_chapters(Edition(), f"{page}.md", (ROOT / f"{page}.md").read_text(encoding="utf-8"))
     return re.sub(r"(?ms)^```.*?^```", "", text)
 
 

@@ -13,15 +13,15 @@ import pytest
 from book._ext.bets import BET
 from book.anchors import destination
 from book.definitions import Passage, definition
+from book.edition import Edition
 from tests.book.test_glossary import ENTRIES, words
 from tests.book.test_links import PAGES, REDIRECTS, links_on, notebook_of, prose_of
-from tests.repository import ROOT, pages_in_order, source_of
+from tests.repository import pages_in_order, source_of
 from tools._chapter.redirects import _anchor
 from tools._slides.selection import MARKDOWN
-from tools.contents import read_parts
 
 TERMS = {words(term).removesuffix("s") for term, _ in ENTRIES}
-TITLES = {page.file: f"{page.title} {page.sidebar_title}" for pages in read_parts(ROOT).values() for page in pages}
+TITLES = {page.name: f"{page.title} {page.sidebar_title}" for page in Edition().pages if page.is_notebook}
 TOP = ""
 
 

@@ -7,6 +7,7 @@ import shutil
 import pytest
 
 from book.anchors import destination
+from book.edition import Edition
 from tests.book.test_links import LINK, REDIRECTS, notebook_of, prose_of
 from tests.repository import ROOT
 from tools import contents
@@ -45,8 +46,8 @@ def test_the_cover_links_three_models_to_their_derivations_and_to_the_calculator
 
 
 def test_the_cover_leads_to_a_map_that_links_each_of_the_18_families_to_a_model():
-    topics = [pages for pages in contents.read_parts(ROOT).values() if pages[0].is_index]
-    families = {page.file: page.facts.get("source_term") for pages in topics for page in pages}
+    topics = [part.pages for part in Edition().parts if part.pages[0].is_index]
+    families = {page.name: page.facts.get("source_term") for pages in topics for page in pages}
     rows = re.findall(r"(?m)^\| [^|]+ \| (\S+) \| (\[.*\)) \|$", prose_of("book/mirror"))
     assert sorted(term for term, _ in rows) == sorted({*families.values()} - {None})
     assert len(rows) == 18
@@ -57,7 +58,7 @@ def test_the_cover_leads_to_a_map_that_links_each_of_the_18_families_to_a_model(
 
 
 def test_the_cover_lists_the_chapters_in_the_order_of_their_numbers():
-    cards = contents.CARDS.search(prose_of("book/index"))[0]
+    cards = contents.GRID.search(prose_of("book/index"))["cards"]
     listed = re.findall(r"(?m)^- .*<(?:/chapters/)?([\w/]+)>", cards)
     in_order = re.findall(r"(?m)file: chapters/(?!.*index$)(\S+)", (ROOT / "_toc.yml").read_text("utf-8"))
     assert [chapter for chapter in listed if chapter in in_order] == in_order
@@ -72,18 +73,18 @@ def test_the_map_has_no_blank_cell():
     [("Raft", "consistency/consensus"), ("PBFT", "fault_tolerance/pbft"), ("MapReduce", "computing/partitioning")],
 )
 def test_the_contents_name_a_standard_algorithm_at_the_chapter_that_introduces_it(name, chapter):
-    titles = {page.file: page.sidebar_title for pages in contents.read_parts(ROOT).values() for page in pages}
+    titles = {page.name: page.sidebar_title for page in Edition().pages}
     assert name in titles[f"chapters/{chapter}"]
 
 
 def book_with_leases(folder, facts):
     shutil.copytree(ROOT / "chapters", folder / "chapters")
     (folder / "book").mkdir()
-    for page in ("book/index.md", "book/mirror.md"):
-        shutil.copy(ROOT / page, folder / page)
+    for page in (ROOT / "book").glob("*.md"):
+        shutil.copy(page, folder / "book")
     toc = (ROOT / "_toc.yml").read_text("utf-8").replace(PAXOS, PAXOS + PAXOS.replace("paxos", "leases"))
     (folder / "_toc.yml").write_text(toc, "utf-8")
-    notebook = {"cells": [{"source": ["# Leases\n"]}], "metadata": {"book": facts}}
+    notebook = {"cells": [{"cell_type": "markdown", "source": ["# Leases\n"]}], "metadata": {"book": facts}}
     (folder / "chapters/consistency/leases.ipynb").write_text(json.dumps(notebook), "utf-8")
     return folder
 
@@ -103,6 +104,6 @@ def book_with_leases(folder, facts):
 def test_a_new_chapter_gets_one_line_on_the_cover_and_one_in_the_map(tmp_path, page, facts, line):
     text = (ROOT / f"{page}.md").read_text("utf-8")
     roots = (ROOT, book_with_leases(tmp_path, facts))
-    before, after = (contents.with_chapters(root, f"{page}.md", text).splitlines() for root in roots)
+    before, after = (contents.in_edition(Edition(root=root), f"{page}.md", text).splitlines() for root in roots)
     paxos = next(number for number, each in enumerate(before) if "<consistency/paxos>" in each)
     assert after == [*before[: paxos + 1], line, *before[paxos + 1 :]]
