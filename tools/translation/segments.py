@@ -52,6 +52,7 @@ REMARK = re.compile(
 ROW = re.compile(r"\s*\|(.*)\|\s*$")
 HALF = re.compile(r"(or|then|and|but|of|at|who|nor|the|a|to|for) ")
 """Matches a word that starts the continuation of a sentence."""
+PYPLOT = re.compile(r"\bplt\.")
 
 
 def in_markdown(
@@ -138,8 +139,8 @@ def in_code(source: str, say: Say, shown: str, defined: Mapping[str, bool] | Non
             changes.append((begin, begin + len(comment), f"# {said}"))
     defined = _defined_strings([source]) if defined is None else defined
     for string in _strings_in(source):
-        if re.search(r"^@listing\(", source, re.MULTILINE) and not string.is_docstring:
-            continue  # A listing with another string would count as edited.
+        if (re.search(r"^@listing\(", source, re.MULTILINE) or PYPLOT.search(source)) and not string.is_docstring:
+            continue  # A listing with another string would count as edited, and matplotlib's font has no Chinese.
         if string.key is not None and string.key not in defined:
             continue  # The dictionary is the library's, so its keys are in English.
         # A dictionary's key is translated wherever it occurs, because any of those places may look it up.
@@ -287,6 +288,8 @@ def in_notebook(
             cell["source"] = in_code(source, say_in_code, shown, defined)
             for output in cell["outputs"]:
                 _in_cell_output(output, say_program)
+            if "alt" in (image := cell.get("metadata", {}).get("mystnb", {}).get("image", {})):
+                image["alt"] = say(image["alt"]) or image["alt"]
         after_cell(cell)
     if "bet" in (facts := notebook.get("metadata", {}).get("book", {})):
         facts["bet"] = in_markdown(facts["bet"], say)
@@ -343,8 +346,8 @@ def _shown(notebook: dict[str, Any]) -> Iterator[str]:
 
 def prints(notebook: dict[str, Any], say: Say) -> Iterator[tuple[str, str]]:
     """Yield a pattern for the output of each `print` with several arguments, together with its translation."""
-    for cell in notebook["cells"]:
-        for node in ast.walk(ast.parse("".join(cell["source"]))) if cell["cell_type"] == "code" else ():
+    for code in ("".join(cell["source"]) for cell in notebook["cells"] if cell["cell_type"] == "code"):
+        for node in () if PYPLOT.search(code) else ast.walk(ast.parse(code)):
             match node:
                 case ast.Call(func=ast.Name(id="print"), args=[_, _, *_] as parts):
                     told = [

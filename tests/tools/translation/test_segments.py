@@ -158,3 +158,19 @@ def test_the_words_in_a_displayed_formula_are_translated_but_not_its_symbols(gap
     formula = r"P(\text{no quorum}) = q_\text{node} \cdot t_{\text{up}} / \text{MTTR} + \text{ack}_i\text{ minutes}"
     expected = formula.replace("no quorum", "NO QUORUM").replace("minutes", "MINUTES")
     assert in_markdown(f"$${gap}{formula}{gap}$$", str.upper) == f"$${gap}{expected}{gap}$$"
+
+
+def test_a_pyplot_cell_keeps_its_labels_in_english_but_not_its_output_or_its_alt_text():
+    metadata = {"mystnb": {"image": {"alt": "A rising line"}}}
+    code = 'plt.title("days without a leader")  # one year\nprint("days without a leader", 3)'
+    cell = {"cell_type": "code", "source": code, "metadata": metadata, "outputs": [{"text": "days without a leader"}]}
+    in_notebook({"cells": [cell]}, str.upper, str.upper, str.upper)
+    assert cell["source"] == code.replace("one year", "ONE YEAR")
+    assert cell["outputs"] == [{"text": "DAYS WITHOUT A LEADER"}]
+    assert metadata["mystnb"]["image"]["alt"] == "A RISING LINE"
+
+
+def test_a_notebooks_bet_is_translated_with_it():
+    notebook = {"cells": [], "metadata": {"book": {"bet": "How many?"}}}
+    in_notebook(notebook, {"How many?": "多少？"}.get, str.upper, str.upper)
+    assert notebook["metadata"]["book"]["bet"] == "多少？"
