@@ -41,7 +41,7 @@ from distlib.runtimes.explorer import exploration
 
 FILE, ABOVE = "your code", "the cells above"
 MISSING = {"IPython", "cloudpickle", "ipywidgets", "matplotlib", "networkx", "numpy", "pygments", "scipy"}
-MISSING |= {"tqdm", "distlib.runtimes.sockets", "distlib.systems"}
+MISSING |= {"pandas", "tqdm", "distlib.runtimes.sockets", "distlib.systems"}
 """The packages that are unavailable in the browser."""
 
 _CONTEXT = itemgetter("before", "source", "after")
@@ -145,10 +145,11 @@ def rehearse() -> None:
     for cell in (cell for cells in pages.values() for cell in cells):
         for line in ast.parse(cell["before"]).body:
             if isinstance(line, ast.Import | ast.ImportFrom):
-                exec(ast.unparse(line), {})
-    page, cells = next((page, cells) for page, cells in pages.items() if "explore(" in cells[0]["source"])
-    with _hooks.ALARM.replaced_by(lambda seconds: None):  # A snapshot can't refer to the page's JavaScript.
-        answer(cells[0]["source"], page, 0)
+                with suppress(ImportError):  # The page will report that when the cell runs.
+                    exec(ast.unparse(line), {})
+    if page := next((page for page, cells in pages.items() if "explore(" in cells[0]["source"]), None):
+        with _hooks.ALARM.replaced_by(lambda seconds: None):  # A snapshot can't refer to the page's JavaScript.
+            answer(pages[page][0]["source"], page, 0)
     last.clear()
     words_of.cache_clear()
 

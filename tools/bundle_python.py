@@ -1,7 +1,7 @@
 """Bundle the files that the pages need to run Python in the browser: ``python -m tools.bundle_python FOLDER``.
 
-The bundle consists of Pyodide (CPython for browsers), the `distlib` package and the editable cells. Their checksums are
-listed in ``sums.json``, so that a page never mixes files from two builds.
+The bundle consists of Pyodide (CPython for browsers), the `distlib` package and the edition's cells. Their checksums
+are listed in ``sums.json``, so that a page never mixes files from two builds.
 
 Pyodide is published on npm, as are the editor and the games' pictures. With ``--download`` in place of the folder, the
 command only downloads those packages. Without Pyodide the pages are still readable, and explain that their code can't
@@ -25,6 +25,7 @@ from playwright._impl._driver import compute_driver_executable
 
 from book._ext.page_scripts import drawn_places, live_places
 from book.cells import MISSING
+from book.edition import CHAPTERS, Edition
 from book.kernel.needs import code_of, needs
 from book.kernel.needs import used as used
 from game import in_pages
@@ -46,8 +47,8 @@ IN_PAGES = (
 )  # fmt: skip
 """The modules in `book/` that run in the pages."""
 MEMORY = "memory.gz"
-MEMORY_SUM = ROOT / "build" / "memory.sum"
-"""The file that holds the `memory_checksum` of the latest snapshot."""
+MEMORY_SUM = "memory.sum"
+"""The file that holds the `memory_checksum` of the snapshot beside it."""
 WRITTEN = re.compile(r"^```\{live\}\n(?:(?::[^\n]*\n)+\n)?(.*?)\n(?:===\n(.*?)\n)?```$", re.DOTALL | re.MULTILINE)
 """Matches a live cell in a Markdown page, capturing its code and its output."""
 
@@ -98,20 +99,21 @@ def remember(folder: Path) -> None:
     except (OSError, subprocess.CalledProcessError):
         print("Pyodide cannot be started here to take a memory snapshot, so pages will take a few seconds longer.")
     else:
-        MEMORY_SUM.write_text(memory_checksum(folder), encoding="utf-8")
+        (folder / MEMORY_SUM).write_text(memory_checksum(folder), encoding="utf-8")
 
 
 def has_current_memory(folder: Path) -> bool:
     """Return whether a folder's memory snapshot was taken with the Pyodide and the modules that are there now."""
-    is_there = (folder / MEMORY).exists() and MEMORY_SUM.exists()
-    return is_there and MEMORY_SUM.read_text(encoding="utf-8") == memory_checksum(folder)
+    is_there = (folder / MEMORY).exists() and (folder / MEMORY_SUM).exists()
+    return is_there and (folder / MEMORY_SUM).read_text(encoding="utf-8") == memory_checksum(folder)
 
 
 def memory_checksum(folder: Path) -> str:
-    """Return a checksum of a snapshot and of the code in it. The cells only warm it up, and pages read them afresh."""
+    """Return a checksum of a snapshot, of the code in it, and of the names of the pages whose cells warmed it up."""
     with ZipFile(folder / "distlib.zip") as archive:
         code = [(name, archive.read(name)) for name in archive.namelist() if name != "distlib/cells.json"]
-    checksum = hashlib.sha256(repr(code).encode())
+        pages = sorted(json.loads(archive.read("distlib/cells.json")))
+    checksum = hashlib.sha256(repr((code, pages)).encode())
     for path in (ROOT / "tools" / "memory.cjs", *(folder / name for name in (*PYODIDE, MEMORY))):
         checksum.update(path.read_bytes())
     return checksum.hexdigest()
@@ -141,11 +143,9 @@ def live_cells(
     book: Path = ROOT, places_in: Callable[[list[dict[str, Any]]], list[int]] = live_places
 ) -> dict[str, list[dict[str, str]]]:
     """Return each chapter's editable cells, with the code that they depend on and the code that checks them."""
-    chapters = book / "chapters"
     found = {}
-    for path in sorted(chapters.rglob("*.ipynb")):
+    for page, path in _sources(book, ".ipynb").items():
         cells = [cell for cell in json.loads(path.read_text(encoding="utf-8"))["cells"] if cell["cell_type"] == "code"]
-        page = path.relative_to(chapters).with_suffix("").as_posix()
         found[page] = [in_context(cells, number) for number in places_in(cells)]
     return {page: cells for page, cells in found.items() if cells}
 
@@ -153,12 +153,17 @@ def live_cells(
 def written_cells(book: Path = ROOT) -> dict[str, list[dict[str, str]]]:
     """Return the cells of the Markdown pages in the same form as `live_cells`. All of them are editable."""
     found = {}
-    for path in sorted((book / "book").glob("*.md")):
+    for page, path in _sources(book, ".md").items():
         sources = WRITTEN.findall(path.read_text(encoding="utf-8"))
         cells = [{"source": source, "metadata": {}} for source, _ in sources]
-        page = f"book/{path.stem}"
         found[page] = [in_context(cells, number) for number in range(len(cells))]
     return {page: cells for page, cells in found.items() if cells}
+
+
+def _sources(book: Path, suffix: str) -> dict[str, Path]:
+    """Return the edition's files of one kind in the folder `book`, under the names that the pages' scripts use."""
+    pages = sorted((page for page in Edition().pages if page.path.suffix == suffix), key=lambda page: page.name)
+    return {page.name.removeprefix(CHAPTERS): book / page.file for page in pages}
 
 
 def in_context(cells: list[dict[str, Any]], number: int) -> dict[str, str]:

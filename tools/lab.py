@@ -6,6 +6,7 @@ The reader works in `workbook/`, which git ignores. We keep a pristine copy of e
 `workbook/.jupyter/printed/`, so that we can tell whether the reader has edited it. An unedited chapter is replaced when
 the book has a newer version, whereas an edited one is never overwritten. If the reader has run the replaced chapter,
 its outputs may be their own measurements, so we keep a copy in `workbook/.jupyter/originals/`.
+The variable `TOC` selects the edition. The notebooks of the chapters that it omits stay where they are.
 
 We sign each notebook, because figures can follow the theme only in notebooks that are trusted on this machine. In every
 other way it is an ordinary notebook, which needs none of our settings.
@@ -19,22 +20,21 @@ from __future__ import annotations
 import json
 import os
 import platform
-import re
 import secrets
 import sys
 from collections.abc import Collection
-from functools import cache, partial
+from functools import cache
 from importlib import import_module
-from itertools import count
 from pathlib import Path
 from typing import Any
 
 import nbformat
-import yaml
 from nbformat.sign import NotebookNotary
 
 from book.checks import collapse, folded_cells
+from book.edition import Edition, EditionError, Page, Part, all_pages
 from book.kernel import machine
+from book.neighbours import add_neighbours
 from distlib._console import tolerate_any_encoding
 from distlib.figures._folding import SHOW
 from tools import chapter
@@ -42,6 +42,7 @@ from tools._lab.folded_answers import fold_answers
 from tools._lab.folded_outputs import fold_output
 from tools._lab.links import link_to_cells, without_cell_links
 from tools._lab.old_workbooks import migrate, with_plain_folds
+from tools._lab.omitted_links import replace_links, without_omitted_links
 from tools._lab.originals import keep_original
 from tools._lab.sections import sections_of, split_after_headings, split_at_headings
 from tools.bets import ANSWER, HINT, SEQUEL, waiting
@@ -53,6 +54,7 @@ from tools.translation.kernel import START
 from tools.translation.segments import in_markdown
 
 IS_CHINESE = os.environ.get("BOOK") == "zh"
+BOOK = "zh" if IS_CHINESE else "en"
 REPOSITORY = chapter.CHAPTERS.parent
 ROOT = REPOSITORY / "build" / "zh" if IS_CHINESE else REPOSITORY
 CHAPTERS = ROOT / "chapters"
@@ -65,14 +67,12 @@ SETTINGS = {
 LEFT_OUT = [
     "@jupyterlab/apputils-extension:announcements",  # It offers Jupyter news.
     "@jupyterlab/cell-toolbar-extension:plugin",  # It covers the text, and fails on cells that aren't rendered yet.
-    "jupyterlab-myst",  # An environment from an earlier release may have it. It breaks links, and formulas in folds.
 ]
 # `make site` installs this extension, which fails outside JupyterLite. JupyterLab loads it even if it is disabled.
 LITE_KERNEL = "@jupyterlite/pyodide-kernel-extension"
 # Every kernel runs this at startup, so that a failed claim prints a message instead of stopping the notebook.
 SESSION = {"InteractiveShellApp": {"extensions": ["distlib.claims"]}}
 FOLDING = "from distlib.figures._folding import Folding as _Folding\n_Folding(get_ipython()).label = {label!r}\n"
-LINK_TO_PAGE = re.compile(r"\[([^\]]+)\]\((?:\.\./)+(book/[\w/-]+\.md)(?:#[\w-]+)?\)")
 ELSEWHERE = "{text} (run `make read` and open “{title}”)"
 WELCOME = """\
 # Distributed Systems by Experiment
@@ -94,11 +94,22 @@ To get the newer version, rename your copy and run `make lab` again.
 """
 
 
-def parts() -> dict[str, list[Path]]:
-    """Return the notebooks of each part of the book, in order."""
-    table = yaml.safe_load((ROOT / "_toc.yml").read_text("utf-8"))
-    pages = {part["caption"]: [ROOT / f"{page['file']}.ipynb" for page in part["chapters"]] for part in table["parts"]}
-    return {part: kept for part, files in pages.items() if (kept := [file for file in files if file.exists()])}
+def current_edition() -> Edition:
+    """Return the edition that `TOC` selects, in the workbook's language."""
+    if not IS_CHINESE:
+        return Edition()
+    import_module("tools.translation.build").write_sources()
+    return Edition(ROOT / "_toc.yml", ROOT)
+
+
+def name_in_workbook(page: Page) -> str | None:
+    """Return the path of a page's copy, or None unless the page is a notebook in `chapters/`."""
+    return page.file.removeprefix("chapters/") if page.is_notebook and page.name.startswith("chapters/") else None
+
+
+def notebooks(edition: Edition) -> dict[str, Path]:
+    """Return an edition's notebooks, by their paths in the workbook."""
+    return {name: page.path for page in edition.pages if (name := name_in_workbook(page))}
 
 
 def bring_up_to_date(workbook: Path, pages: dict[str, str]) -> list[str]:
@@ -144,19 +155,23 @@ def _outputs(page: str) -> list[Any]:
         return []
 
 
-def as_in_lab(chapter: Path, elsewhere: str = ELSEWHERE) -> str:
+def as_in_lab(chapter: Path, elsewhere: str = ELSEWHERE, edition: Edition | None = None) -> str:
     """Convert a notebook for JupyterLab, formatted as JupyterLab would save it so that opening it changes nothing.
 
     A link to a page that isn't a notebook is replaced by `elsewhere`, with the link's `text` and the page's `title`.
     """
+    edition = edition or Edition()
     notebook = nbformat.read(chapter, as_version=4)
+    file = (chapter.relative_to(edition.root) if chapter.is_relative_to(edition.root) else chapter).as_posix()
     english = REPOSITORY / chapter.relative_to(ROOT) if chapter.is_relative_to(ROOT) else chapter
+    if (name := file.removesuffix(".ipynb")) in edition:
+        add_neighbours(notebook.cells, name, edition, BOOK)
     cells = [*split_at_headings(notebook.cells)]
     collapse(cells, folded_cells(sections_of(english)))
     notebook.cells = waiting(cells, told(ANSWER), told(HINT), told(SEQUEL))
     for cell in notebook.cells:
         if cell.cell_type == "markdown":
-            cell.source = LINK_TO_PAGE.sub(partial(_directions, elsewhere), cell.source)
+            cell.source = _with_links_in(edition, cell.source, file, elsewhere)
         for data in (output.get("data", {}) for output in cell.get("outputs", ())):
             if "text/html" in data:
                 data["text/html"] = stored(data["text/html"])
@@ -172,40 +187,49 @@ def as_in_lab(chapter: Path, elsewhere: str = ELSEWHERE) -> str:
     return str(nbformat.writes(notebook)) + "\n"
 
 
-def _directions(elsewhere: str, link: re.Match[str]) -> str:
-    """Say where to find a page that isn't a notebook, and so isn't in the workbook."""
-    page = ROOT / link[2]
-    title = re.search("^# (.*)", page.read_text("utf-8"), re.MULTILINE) if page.is_file() else None
-    return told(elsewhere).format(text=link[1], title=title[1] if title else page.stem)
+def _with_links_in(edition: Edition, text: str, file: str, elsewhere: str) -> str:
+    """Replace the links of a text from `file` that lead to a page which isn't in an edition's workbook."""
+
+    def directions(words: str, page: Page, _anchor: str) -> str | None:
+        return None if name_in_workbook(page) else told(elsewhere).format(text=words, title=page.title)
+
+    text = without_omitted_links(text, file, edition, BOOK)
+    return replace_links(text, file, edition, directions)
 
 
-def welcome(chapters: dict[str, list[Path]], instructions: str = WELCOME, outdated: Collection[str] = ()) -> str:
+def welcome(edition: Edition, instructions: str = WELCOME, outdated: Collection[str] = ()) -> str:
     """Return the welcome page: instructions, the `outdated` notebooks, and the chapters, numbered as in the book."""
-    contents, newer = [], []
-    numbers = count(1)
-    for part, files in chapters.items():
-        heading, entries = part, []
-        for file in files:
-            name = file.relative_to(CHAPTERS).as_posix()
-            title = said(file.read_text("utf-8"))[0].splitlines()[0].removeprefix("# ")
-            link = f"[{title}]({name})"
-            if file.stem == "index":  # A part's introduction has no number.
-                heading = link
+    links = {page: f"[{page.title}]({name})" for page in edition.pages if (name := name_in_workbook(page))}
+    contents = []
+    for part in [Part(None, (edition.cover,)), *edition.parts]:
+        pages = [page for page in part.pages if page in links]
+        if pages and part.caption and not pages[0].is_index:
+            contents.append(f"\n**{part.caption}**\n")
+        for page in pages:
+            if page.is_index:  # A topic's introduction has no number.
+                contents.append(f"\n**{links[page]}**\n")
             else:
-                entries.append(f"{next(numbers)}. {link}")
-            if name in outdated:
-                newer.append(f"- {link}")
-        contents += ["", f"**{heading}**", "", *entries]
-    notice = [told(OUTDATED), *newer] if newer else []
+                contents.append(f"{edition.chapters.index(page) + 1}. {links[page]}")
+    newer = [f"- {link}" for page, link in links.items() if name_in_workbook(page) in outdated]
+    notice = [told(OUTDATED), *newer, ""] if newer else []
     return "\n".join([told(instructions), *notice, *contents, ""])
 
 
-def update(workbook: Path, chapters: dict[str, list[Path]]) -> list[str]:
+def update(workbook: Path, edition: Edition) -> list[str]:
     """Update the reader's chapters and welcome page. Return the names of the outdated pages that were kept."""
-    pages = {file.relative_to(CHAPTERS).as_posix(): as_in_lab(file) for files in chapters.values() for file in files}
+    pages = {name: as_in_lab(path, edition=edition) for name, path in notebooks(edition).items()}
     outdated = bring_up_to_date(workbook, pages)
-    migrate(workbook, outdated)
-    return outdated + bring_up_to_date(workbook, {"START.md": welcome(chapters, outdated=outdated)})
+    names = (name for page in all_pages(REPOSITORY) if (name := name_in_workbook(page)))
+    omitted = [name for name in names if name not in pages and (workbook / name).is_file()]
+    # Migrating an unedited copy could make it look edited by the time that its chapter returns.
+    migrate(workbook, outdated + omitted, spared=[name for name in omitted if _is_unedited(workbook, name)])
+    return outdated + bring_up_to_date(workbook, {"START.md": welcome(edition, outdated=outdated)})
+
+
+def _is_unedited(workbook: Path, name: str) -> bool:
+    copies = (workbook / name, workbook / ".jupyter/printed" / name)
+    mine, printed = (copy.read_text("utf-8", errors="replace") if copy.exists() else "" for copy in copies)
+    return said(mine) == said(printed)
 
 
 def leave_out_live_views(model: dict[str, Any], **_: Any) -> None:
@@ -248,15 +272,14 @@ def told(text: str) -> str:
 def main(workbook: Path, options: list[str]) -> None:
     """Update the reader's copy, and serve it on localhost until interrupted."""
     tolerate_any_encoding()
-    if IS_CHINESE:
-        import_module("tools.translation.build").write_sources()
+    edition = current_edition()
     write_settings(workbook / ".jupyter")
     startup = workbook / ".jupyter/ipython/profile_default/startup"
     startup.mkdir(parents=True, exist_ok=True)
     (startup / "40-folding.py").write_text(FOLDING.format(label=told(SHOW)), "utf-8")
     if IS_CHINESE:
         (startup / "50-chinese.py").write_text(START.format(root=str(REPOSITORY), tables=str(ROOT / "said")), "utf-8")
-    for name in update(workbook, parts()):
+    for name in update(workbook, edition):
         print(f"Kept your edited or damaged copy of {name}. To get the newer version, rename yours and run this again.")
 
     machine.forget_other_kernels()
@@ -299,4 +322,7 @@ def _serve(workbook: Path, options: list[str]) -> None:
 
 
 if __name__ == "__main__":
-    main(Path(sys.argv[1]).resolve(), sys.argv[2:])
+    try:
+        main(Path(sys.argv[1]).resolve(), sys.argv[2:])
+    except EditionError as error:
+        sys.exit(str(error))

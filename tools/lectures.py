@@ -20,9 +20,11 @@ from nbconvert import SlidesExporter
 from playwright.sync_api import Browser, sync_playwright
 
 from book._ext.offline_mathjax import mathjax_folder
+from book.edition import Edition, all_pages
 from book.serve import PORT
 from distlib._console import tolerate_any_encoding
 from tools import paper
+from tools._lab.omitted_links import without_omitted_links
 from tools._programs import npm
 
 ROOT = Path(__file__).parents[1]
@@ -45,6 +47,13 @@ class DownloadError(Exception):
 def notebooks() -> dict[str, Path]:
     """Return each lecture's notebook by its name, which is also the name of its chapter's file."""
     return {path.stem: path for path in sorted(LECTURES.glob("[!.]*.ipynb"))}
+
+
+def in_edition() -> dict[str, Path]:
+    """Return the lectures, except those whose chapter the edition omits."""
+    listed = {page.path.stem for page in Edition().chapters}
+    omitted = {page.path.stem for page in all_pages() if page.is_chapter} - listed
+    return {name: path for name, path in notebooks().items() if name not in omitted}
 
 
 def _embedded_files() -> dict[str, str]:
@@ -78,6 +87,10 @@ def write_page(path: Path, folder: Path, book: str = LOCAL_BOOK) -> Path:
     A link to a chapter's notebook becomes a link to its page in the book at the address `book`.
     """
     notebook = nbformat.read(path, as_version=4)
+    edition = Edition()
+    for cell in notebook.cells:
+        if cell.cell_type == "markdown":
+            cell.source = without_omitted_links(cell.source, f"book/lectures/{path.name}", edition)
     resources = {
         "files": _embedded_files(),
         "title": notebook.metadata.get("title", path.stem),
@@ -130,9 +143,9 @@ def main() -> None:
     """Write the chosen lectures to `build/lectures`, and print their paths. Fail if a slide is incomplete."""
     tolerate_any_encoding()
     parser = argparse.ArgumentParser("python -m tools.lectures", description=__doc__)
-    parser.add_argument("names", nargs="*", metavar="NAME", help="a lecture, such as consensus (default: all)")
+    parser.add_argument("names", nargs="*", metavar="NAME", help="such as consensus (default: the edition's lectures)")
     known = notebooks()
-    names = parser.parse_args().names or list(known)
+    names = parser.parse_args().names or list(in_edition())
     for name in names:
         if name not in known:
             parser.error(f"there is no lecture {name!r}; there are: {', '.join(known)}")

@@ -24,9 +24,9 @@ from playwright.sync_api import Browser, BrowserType, Error, ViewportSize, sync_
 
 import distlib
 from book.definitions import Passage, definition
+from book.edition import Edition
 from tools._paper.pages import list_sources, number_of, rework
 from tools.site._built_pages import parse, read_page, resources
-from tools.translate import pages_of_book
 
 ROOT = Path(__file__).parents[1]
 HTML = ROOT / "build" / "_build" / "html"
@@ -136,8 +136,9 @@ def has_chinese_font(browser: Browser) -> bool:
 
 
 def printed_pages() -> list[str]:
-    """Return the pages to print. The manuals, the puzzles and the API reference are of use only at a computer."""
-    return [name.rpartition(".")[0] for name in pages_of_book() if name.startswith(PRINTED)]
+    """Return the edition's pages to print. The manuals, the puzzles and the reference are of use only at a computer."""
+    edition = Edition()
+    return [page.name for page in edition.pages if page is edition.cover or page.name.startswith(PRINTED)]
 
 
 def numbered_pdf(browser: Browser, folder: Path, names: list[str]) -> Path:

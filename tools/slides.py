@@ -51,7 +51,9 @@ from tools.site._built_pages import parse, read_page, remove_sample_bets, resour
 ROOT = Path(__file__).parents[1]
 PAGES = ROOT / "build" / "_build" / "html" / "chapters"
 LECTURES = ROOT / "book" / "lectures"
-CONTROLS = "a.headerlink, a.has-moved, :not(span).d-print-none, .live, .replay, form.bet, .calculator, noscript"
+CONTROLS = "a.headerlink, .has-moved, :not(span).d-print-none, .live, .replay, form.bet, .calculator, noscript"
+NEIGHBOURS = "p.builds-on, p.next-bet"
+"""What a page says about other chapters, which its notebook doesn't store."""
 WRAPPERS = "section, .bet-result, .bet-setup, details.checks, .calculator-in-notebook"
 PARTS = {"code": ".cell_input", "printed": ".output.stream", "claims": ".output.text_plain", "figure": ".text_html"}
 """Where a page has each part of a code cell."""
@@ -108,7 +110,7 @@ def slides(page: str, notebook: dict[str, Any]) -> str:
     article = whole.select("article")[0]
     for question in article.select("p:has(+ form)"):
         question["class"] = "question"
-    for control in article.select(CONTROLS):
+    for control in article.select(f"{CONTROLS}, {NEIGHBOURS}"):
         control.extract()
     for link in article.select("a[href^='#']"):  # The deck doesn't have the page's anchors.
         link.unwrap()

@@ -72,7 +72,7 @@ def publish(book, browser, tmp_path_factory):
             patch.setattr(wheels, "CACHE", tmp_path_factory.mktemp("cache"))
             patch.setattr(lite, "write_notebooks", write_notebooks)
             patch.setattr(paper, "PRINTED", ("book/index", f"chapters/{SPANNER}", f"chapters/{LAB}"))
-            patch.setattr("tools.site.__main__.notebooks", lambda: {"paxos": LECTURES / "paxos.ipynb"})
+            patch.setattr("tools.site.__main__.in_edition", lambda: {"paxos": LECTURES / "paxos.ipynb"})
             patch.setattr(check, "CHAPTER", chapter)
             parts = {*PARTS} - {*without} - (set() if paper.has_chinese_font(browser) else {"chinese-pdf"})
             build(book, site, browser, address + path, mirror / "pyodide-lock.json", parts)

@@ -1,7 +1,7 @@
 """Write a stand-in for Pyodide's wheels and lock file: ``python -m tests.book.wheel_mirror FOLDER``.
 
-The wheels come from PyPI, and include the real numpy. PyPI has no WebAssembly build of scipy or matplotlib, so
-those are placeholders, which can be imported but raise an error when they are used.
+The wheels come from PyPI, and include the real numpy. PyPI has no WebAssembly build of scipy, matplotlib or pandas,
+so those are placeholders, which can be imported but raise an error when they are used.
 """
 
 import json
@@ -15,7 +15,7 @@ from packaging.utils import parse_wheel_filename
 
 from tools.site.wheels import needed, pyodide_file
 
-PLACEHOLDERS = ("scipy", "matplotlib")
+PLACEHOLDERS = ("scipy", "matplotlib", "pandas")
 PLACEHOLDER = """\
 import sys
 from importlib.machinery import ModuleSpec

@@ -9,6 +9,7 @@ from nbformat.v4 import new_markdown_cell, new_notebook
 
 from book.anchors import destination
 from tests.repository import ROOT
+from tests.tools.test_workbook_editions import edition_of
 from tools._lab import links, old_workbooks
 from tools._lab.old_workbooks import migrate
 from tools._lab.sections import cells_by_anchor
@@ -62,7 +63,7 @@ def test_a_link_to_a_chapter_that_was_kept_too_changes_only_once_that_is_replace
     link = "[Paxos](consistency/paxos.ipynb#cell-id=how-part-1)"
     mine = write(tmp_path / "notes.ipynb", a=link)
     paxos = write(tmp_path / "consistency/paxos.ipynb", **{"how-part-1": "## Single-decree Paxos"})
-    chapters = {"Consistency": [ROOT / "chapters/consistency/paxos.ipynb"]}
+    chapters = edition_of(tmp_path, "consistency/paxos")
     update(tmp_path, chapters)
     assert first_text(mine) == link
     paxos.rename(paxos.with_stem("my paxos"))

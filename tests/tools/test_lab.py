@@ -13,9 +13,11 @@ from markdown_it import MarkdownIt
 from nbformat.sign import NotebookNotary
 
 from book.checks import COLLAPSED
+from book.edition import Edition
 from tests.repository import NOTEBOOKS, pages_in_order, short
+from tests.tools.test_workbook_editions import edition_of
 from tools._lab.old_workbooks import myst_in
-from tools.lab import as_in_lab, bring_up_to_date, leave_out_live_views, parts, said, update, welcome
+from tools.lab import as_in_lab, bring_up_to_date, leave_out_live_views, said, update, welcome
 
 
 def notebook(source: str, result: str = "1") -> str:
@@ -80,12 +82,12 @@ def test_an_empty_cell_is_not_an_edit(workbook):
 
 def test_the_start_page_numbers_the_chapters_in_the_order_of_the_pages():
     pages = [page for page in pages_in_order() if page.startswith("chapters/") and "/index" not in page]
-    listed = re.findall(r"^(\d+)\. .*\((.*)\.ipynb\)", welcome(parts()), re.MULTILINE)
+    listed = re.findall(r"^(\d+)\. .*\((.*)\.ipynb\)", welcome(Edition()), re.MULTILINE)
     assert [(int(number), f"chapters/{name}") for number, name in listed] == [*enumerate(pages, start=1)]
 
 
-def test_the_start_page_lists_an_outdated_chapter_until_the_reader_renames_it(workbook):
-    chapters = {"Foundations": parts()["Foundations"][:2]}
+def test_the_start_page_lists_an_outdated_chapter_until_the_reader_renames_it(workbook, tmp_path):
+    chapters = edition_of(tmp_path, "background", "tools")
     bring_up_to_date(workbook, {"tools.ipynb": notebook("old")})
     (workbook / "tools.ipynb").write_text(notebook("mine"), "utf-8")
     assert update(workbook, chapters) == ["tools.ipynb"]

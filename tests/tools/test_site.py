@@ -3,18 +3,26 @@
 import json
 import shutil
 import subprocess
+import sys
 import tarfile
 from contextlib import nullcontext
 from hashlib import sha256
+from pathlib import Path
 from unittest.mock import MagicMock
 
 import httpx
 import pytest
 
+from book.edition import Edition
 from tests.repository import ROOT, code_cells, source_of
+from tests.tools.test_workbook_editions import edition_of
+from tools import lectures, paper
 from tools._teach.folder import RECORD
+from tools.bundle_python import all_cells
 from tools.site import UnavailableError, wheels
 from tools.site import __main__ as command
+from tools.site._built_pages import parse
+from tools.site.links import ARCHIVE, add_links
 from tools.site.notebooks import as_in_lite
 from tools.site.record import record, remove_recorded
 from tools.site.source import write_archive
@@ -71,10 +79,56 @@ def test_the_archive_leaves_out_the_publishers_own_files(tmp_path, has_repositor
         subprocess.run(["git", "init", "--quiet"], cwd=tmp_path, check=True)
         subprocess.run(["git", "add", "."], cwd=tmp_path, check=True)
         (tmp_path / "book/draft.md").touch()
-    write_archive(tmp_path, tmp_path / "source.tar.gz")
+    (tmp_path / "_toc.yml").write_text("root: book/索引", "utf-8")
+    write_archive(tmp_path, tmp_path / "source.tar.gz", Edition(tmp_path / "_toc.yml", tmp_path))
     with tarfile.open(tmp_path / "source.tar.gz") as archive:
-        assert archive.getnames() == ["source/book/索引.md", "source/make.py"]
+        assert archive.getnames() == ["source/_toc.yml", "source/book/索引.md", "source/make.py"]
     assert ("exams/key.md" in capsys.readouterr().out) == has_repository
+
+
+@pytest.mark.skipif(not shutil.which("git"), reason="git isn't installed")
+def test_the_archive_rebuilds_the_edition_with_a_guests_chapter_that_git_does_not_track(tmp_path, capsys):
+    root = tmp_path / "book"
+    (root / "chapters").mkdir(parents=True)
+    for name, text in {"_toc.yml": "root: chapters/one", "chapters/one.md": "# One"}.items():
+        (root / name).write_text(text, "utf-8")
+    subprocess.run(["git", "init", "--quiet"], cwd=root, check=True)
+    subprocess.run(["git", "add", "."], cwd=root, check=True)
+    for name in ("guest.md", "guest.png"):
+        (root / "chapters" / name).touch()
+    (tmp_path / "mine.yml").write_text("root: chapters/guest", "utf-8")
+    write_archive(root, tmp_path / "source.tar.gz", Edition(tmp_path / "mine.yml", root))
+    subprocess.run([sys.executable, "-m", "tarfile", "--extract", "source.tar.gz"], cwd=tmp_path, check=True)
+    for toc, page in (("_toc.yml", "chapters/guest"), ("book/courses/whole_book.yml", "chapters/one")):
+        assert Edition(Path(toc), tmp_path / "source").cover.name == page
+    assert "chapters/guest.png" in capsys.readouterr().out
+
+
+@pytest.fixture
+def small_edition(tmp_path, monkeypatch):
+    """Select an edition that has neither the manual nor the notes for teachers."""
+    edition = edition_of(tmp_path, "consistency/paxos", "consistency/index", "consistency/lab_etcd", "tools")
+    monkeypatch.setenv("TOC", str(edition.toc))
+
+
+def test_the_lectures_the_slides_the_pdf_and_the_cells_follow_the_edition(small_edition):
+    assert list(lectures.in_edition()) == ["paxos", "tools"]
+    assert command.lectures() == ["consistency/paxos", "consistency/lab_etcd", "tools"]
+    assert [Path(name).name for name in paper.printed_pages()] == ["index", "paxos", "index", "lab_etcd", "tools"]
+    assert (
+        {"consistency/paxos", "tools"} <= set(all_cells()) <= {"book/index", "consistency/index", *command.lectures()}
+    )
+
+
+def test_without_the_manual_the_cover_and_a_lab_link_to_the_source(small_edition, tmp_path):
+    pages = ("book/index.html", "chapters/consistency/lab_etcd.html")
+    for name in (*pages, ARCHIVE, "lectures/paxos.html"):
+        (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
+        (tmp_path / name).write_text("<article><h1>Title</h1></article>", "utf-8")
+    add_links(tmp_path, "en", lite_bytes=0)
+    for page in (tmp_path / name for name in pages):
+        (link,) = parse(page.read_text("utf-8")).select("a")
+        assert (page.parent / link["href"]).resolve() == tmp_path / ARCHIVE
 
 
 @pytest.fixture

@@ -56,15 +56,18 @@ def myst_in(text: str) -> list[str]:
     return [name for found in MYST_OR_CODE.finditer(text) if (name := found["directive"] or found["role"])]
 
 
-def migrate(workbook: Path, outdated: Collection[str] = ()) -> None:
+def migrate(workbook: Path, outdated: Collection[str] = (), spared: Collection[str] = ()) -> None:
     """Convert every notebook that needs it, including those that the reader has renamed, and report any MyST left.
 
-    `outdated` names the chapters of which the reader has kept an earlier version.
+    `outdated` names the chapters of which the reader has kept an earlier version, and `spared` the notebooks that
+    must stay as they are.
     """
     kept = {CHAPTERS / name: _kept_chapter(workbook, name) for name in outdated}
     with_myst = []
     for path in _notebooks(workbook):
         name = path.relative_to(workbook)
+        if name.as_posix() in spared:
+            continue
         try:
             _migrate_file(workbook, path, kept)
             cells = json.loads(path.read_text("utf-8-sig"))["cells"]

@@ -10,7 +10,7 @@ from bs4.element import NavigableString, Tag
 
 from tools.site._built_pages import parse, remove_sample_bets
 
-ONLY_ON_SCREEN = "a.headerlink, a.has-moved, .replay, .d-print-none, figure script, .cell:has(.begun), .bet-setup"
+ONLY_ON_SCREEN = "a.headerlink, .has-moved, .replay, .d-print-none, figure script, .cell:has(.begun), .bet-setup"
 LEADING_IMPORTS = re.compile(r"\A(?:(?:from \S+ )?import [^(\n]*\n+)+")
 OPENING_PUNCTUATION = ("（", "“")
 CLOSING_PUNCTUATION = re.compile("[，。、；：？！）”]+")

@@ -10,9 +10,10 @@ from pathlib import Path
 
 from playwright.sync_api import Browser, sync_playwright
 
+from book.edition import Edition
 from distlib._console import tolerate_any_encoding
 from tools import paper, slides
-from tools.lectures import DownloadError, missing_pictures, notebooks, write_handout, write_page
+from tools.lectures import DownloadError, in_edition, missing_pictures, write_handout, write_page
 from tools.site import PARTS, ROOT, UnavailableError, check, lite, wheels
 from tools.site.links import ARCHIVE, EDITIONS, add_links
 from tools.site.record import record, remove_recorded
@@ -23,8 +24,9 @@ SITE = ROOT / "build" / "site"
 
 def lectures() -> list[str]:
     """Return the chapters that get slides, which leaves out the topics' introductions and the pages for looking up."""
-    chapters = [name.removeprefix("chapters/") for name in paper.printed_pages() if name.startswith("chapters/")]
-    return [name for name in chapters if Path(name).name not in ("index", "questions", "summary")]
+    printed = paper.printed_pages()
+    chapters = [page for page in Edition().chapters if page.is_notebook and page.name in printed]
+    return [page.name.removeprefix("chapters/") for page in chapters if page.path.stem not in ("questions", "summary")]
 
 
 def write_slides(pages: Path, chapter: str) -> None:
@@ -68,7 +70,7 @@ def add_lite(browser: Browser, folder: Path, source: str, lock_file: Path | None
 def add_lectures(browser: Browser | None, folder: Path) -> None:
     """Write every lecture's page and, if there is a browser, its handout."""
     print("Making the lectures", flush=True)
-    for notebook in notebooks().values():
+    for notebook in in_edition().values():
         try:
             page = write_page(notebook, folder, book="../")
         except DownloadError as error:
@@ -96,7 +98,7 @@ def build(
     print("Copying the pages and packing the source", flush=True)
     shutil.rmtree(site, ignore_errors=True)
     shutil.copytree(html, site, ignore=shutil.ignore_patterns("whole_book.*", "*.slides.html"))
-    write_archive(ROOT, site / ARCHIVE)
+    write_archive(ROOT, site / ARCHIVE, Edition())
     lite_bytes = add_lite(browser, site / "lite", source, lock_file) if browser and "jupyterlite" in parts else 0
     printer = browser if "pdf" in parts else None
     if "lectures" in parts:
@@ -131,7 +133,7 @@ def main() -> None:
     parser.add_argument("--lock", type=Path, help="a lock file to use instead of Pyodide's, for your own wheels")
     parser.add_argument("--without", default="", help=f"the parts to do without, from {','.join(PARTS)}")
     arguments = parser.parse_args()
-    if not (arguments.html / "zh/book/index.html").exists() or arguments.html.resolve() == SITE:
+    if not (arguments.html / f"zh/{Edition().cover.name}.html").exists() or arguments.html.resolve() == SITE:
         parser.error(f"{arguments.html} isn't the folder in which `make book` builds both editions")
     without = set(arguments.without.lower().replace(",", " ").split())
     if unknown := without.difference(PARTS):

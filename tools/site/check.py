@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from pathlib import Path
 from threading import Thread
 from typing import Any
@@ -10,10 +11,11 @@ from urllib.parse import unquote, urlsplit
 from playwright.sync_api import Browser, Error, Page, expect
 
 from book.serve import make_server
-from tools.site import UnavailableError
+from tools.site import ROOT, UnavailableError
+from tools.site.notebooks import as_in_lite
 
 CHAPTER = "en/whole_systems/spanner.ipynb"
-"""Its model and experiment use scipy, and its dial uses matplotlib."""
+"""Its model and experiment use scipy, and its dial uses matplotlib. It runs even if the edition omits it."""
 PATIENCE_MILLISECONDS = 600_000
 PANEL = "window.jupyterapp?.shell.currentWidget"
 
@@ -23,6 +25,19 @@ def open_notebook(page: Page, address: str) -> None:
     page.goto(address)
     page.add_style_tag(content="* { animation: none !important; }")  # Without a graphics card, spinners are costly.
     page.wait_for_function(f"{PANEL}?.sessionContext?.session?.kernel?.status === 'idle'", polling=500)
+
+
+def upload_chapter(page: Page, origin: str) -> str:
+    """Put the chapter in this browser's own storage, as a reader could, and return its path there."""
+    notebook = json.loads(as_in_lite(ROOT / "chapters" / CHAPTER.removeprefix("en/")))
+    page.goto(f"{origin}/lab/index.html")
+    page.wait_for_function("window.jupyterapp", polling=500)
+    upload = """async ([path, content]) => {
+      await jupyterapp.restored;
+      await jupyterapp.serviceManager.contents.save(path, { type: "notebook", format: "json", content });
+    }"""
+    page.evaluate(upload, [Path(CHAPTER).name, notebook])
+    return Path(CHAPTER).name
 
 
 def cells_of(page: Page) -> list[dict[str, Any]]:
@@ -68,7 +83,8 @@ def check(browser: Browser, folder: Path) -> int:
         context.set_default_timeout(PATIENCE_MILLISECONDS)
         page, origin, step = context.new_page(), f"http://127.0.0.1:{server.server_port}", "starting Python"
         try:
-            open_notebook(page, f"{origin}/lab/index.html?path={CHAPTER}")
+            path = CHAPTER if (folder / "files" / CHAPTER).exists() else upload_chapter(page, origin)
+            open_notebook(page, f"{origin}/lab/index.html?path={path}")
             step = f"running {CHAPTER}"
             run_chapter(page)
         except (UnavailableError, Error, AssertionError) as error:

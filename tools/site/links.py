@@ -8,9 +8,14 @@ from math import ceil
 from os.path import relpath
 from pathlib import Path
 
+from book.edition import Edition
+
 WORDS = tomllib.loads(Path(__file__).with_name("words.toml").read_text("utf-8"))
 EDITIONS = {"en": "", "zh": "zh"}
 """The folder of each edition within the site."""
+MANUAL, PLAN = "book/how_to_read", "book/teaching"
+BELOW_THE_TITLE = r'<article.*?</h1>(\s*<p class="builds-on">.*?</p>)?(\s*<p>.*?</p>)?'
+COVER_NOTE = '<p class="cover-note">.*?</p>'
 ARCHIVE = "distributed-systems-by-experiment.tar.gz"
 
 
@@ -28,7 +33,8 @@ def _replace_notes(page: Path, html: str) -> None:
 def add_links(site: Path, language: str, lite_bytes: int) -> None:
     """Add the links to one edition. `lite_bytes` is the size of JupyterLite's download, or 0 if the site has none."""
     edition = site / EDITIONS[language]
-    cover, manual = edition / "book/index.html", edition / "book/how_to_read.html"
+    contents = Edition()
+    cover, manual = edition / f"{contents.cover.name}.html", edition / f"{MANUAL}.html"
 
     def link(kind: str, page: Path, target: Path, ending: str = "", size_bytes: int = 0) -> str:
         address = Path(relpath(target, page.parent)).as_posix() + ending
@@ -39,18 +45,24 @@ def add_links(site: Path, language: str, lite_bytes: int) -> None:
         files = {"lecture": site / f"lectures/{name}.html", "handout": site / f"lectures/{name}.pdf"}
         return [link(kind, page, file) for kind, file in files.items() if file.exists()]
 
-    plan = edition / "book/teaching.html"
-    for lecture in site.glob("lectures/*.html"):
+    plan = edition / f"{PLAN}.html"
+    for lecture in site.glob("lectures/*.html") if PLAN in contents else ():
         file_name = re.escape(f">{lecture.stem}.ipynb</span></code>")
         insert(plan, file_name, "<br>" + " · ".join(lecture_links(plan, lecture.stem)))
-    if (pdf := edition / "whole_book.pdf").exists():
-        insert(cover, '<p class="cover-note">.*?</p>', f'<p class="cover-note">{link("pdf", cover, pdf)}</p>')
-    insert(manual, '<section id="run-it-yourself">.*?</h2>', f"<p>{link('source', manual, site / ARCHIVE)}</p>")
+    pdf = edition / "whole_book.pdf"
+    notes = [link("pdf", cover, pdf)] if pdf.exists() else []
+    if MANUAL in contents:
+        insert(manual, '<section id="run-it-yourself">.*?</h2>', f"<p>{link('source', manual, site / ARCHIVE)}</p>")
+    else:
+        notes.append(link("source_alone", cover, site / ARCHIVE))
+    place = COVER_NOTE if re.search(COVER_NOTE, cover.read_text("utf-8"), re.DOTALL) else BELOW_THE_TITLE
+    insert(cover, place, "".join(f'<p class="cover-note">{note}</p>' for note in notes))
     for page in edition.glob("chapters/**/*.html"):
         links = []
         notebook = f"{language}/{page.relative_to(edition / 'chapters').with_suffix('.ipynb').as_posix()}"
         if page.name.startswith("lab_"):
-            links.append(link("lab", page, manual, "#run-it-yourself"))
+            how_to_run = (manual, "#run-it-yourself") if MANUAL in contents else (site / ARCHIVE, "")
+            links.append(link("lab", page, *how_to_run))
         elif lite_bytes and (site / "lite/files" / notebook).exists():
             to_notebook = (page, site / "lite/lab/index.html", f"?path={notebook}", lite_bytes)
             links.append(link("chapter", *to_notebook))
@@ -60,4 +72,4 @@ def add_links(site: Path, language: str, lite_bytes: int) -> None:
             links.append(link("slides", page, deck))
         if links:
             line = f'<div class="d-print-none sd-mb-3"><small>{" · ".join(links)}</small></div>'
-            insert(page, r"<article.*?</h1>(\s*<p>.*?</p>)?", line)
+            insert(page, BELOW_THE_TITLE, line)

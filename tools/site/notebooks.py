@@ -1,6 +1,6 @@
-"""Write one edition's notebooks for JupyterLite: ``python -m tools.site.notebooks FOLDER``.
+"""Write the edition's notebooks for JupyterLite: ``python -m tools.site.notebooks FOLDER``.
 
-As in `tools.lab`, which prepares them, the environment variable BOOK selects the edition.
+As in `tools.lab`, which prepares them, the environment variable BOOK selects the language.
 """
 
 from __future__ import annotations
@@ -13,6 +13,7 @@ from pathlib import Path
 import nbformat
 from nbformat.v4 import new_markdown_cell
 
+from book.edition import Edition
 from distlib.figures._folding import SHOW
 from tools import lab
 from tools.site.links import WORDS
@@ -24,13 +25,13 @@ LANGUAGE = {"codemirror_mode": {"name": "python", "version": 3}, "version": "3.8
 If starting the kernel changed a notebook, the browser would save a copy, and the copy would hide later corrections.
 """
 STARTS_PROCESSES = re.compile(r"\bdeploy\(|\bsubprocess\.")
-NOTES = WORDS["zh" if lab.IS_CHINESE else "en"]
+NOTES = WORDS[lab.BOOK]
 
 
-def as_in_lite(chapter: Path) -> str:
+def as_in_lite(chapter: Path, edition: Edition | None = None) -> str:
     """Return a notebook as `make lab` prepares it, with notes on what a browser can and can't run."""
     # This joins the lines of each output. JupyterLite would join them with commas.
-    notebook = nbformat.reads(lab.as_in_lab(chapter, NOTES["elsewhere"]), as_version=4)
+    notebook = nbformat.reads(lab.as_in_lab(chapter, NOTES["elsewhere"], edition), as_version=4)
     cells, name = notebook["cells"], chapter.relative_to(lab.CHAPTERS).as_posix()
     is_lab = chapter.name.startswith("lab_")
     for_kernel = {"notebook": name, "is_chinese": lab.IS_CHINESE, "label": lab.told(SHOW)}
@@ -53,12 +54,12 @@ def as_in_lite(chapter: Path) -> str:
 
 def main(folder: Path) -> None:
     """Write the notebooks and their welcome page."""
-    parts = lab.parts()
-    for chapter in (chapter for chapters in parts.values() for chapter in chapters):
-        path = folder / chapter.relative_to(lab.CHAPTERS)
-        path.parent.mkdir(parents=True, exist_ok=True)
-        path.write_text(as_in_lite(chapter), "utf-8")
-    (folder / "START.md").write_text(lab.welcome(parts, NOTES["welcome"]), "utf-8")
+    edition = lab.current_edition()
+    folder.mkdir(parents=True, exist_ok=True)
+    for name, chapter in lab.notebooks(edition).items():
+        (folder / name).parent.mkdir(parents=True, exist_ok=True)
+        (folder / name).write_text(as_in_lite(chapter, edition), "utf-8")
+    (folder / "START.md").write_text(lab.welcome(edition, NOTES["welcome"]), "utf-8")
 
 
 if __name__ == "__main__":

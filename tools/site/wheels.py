@@ -31,7 +31,7 @@ CACHE = npm.DOWNLOADS / "wheels"
 RUNTIME = ("pyodide.mjs", "pyodide.asm.mjs", "pyodide.asm.wasm", "python_stdlib.zip")
 FOR_KERNEL = ("micropip", "ipython", "jedi")
 FOR_CHAPTERS = (
-    *("numpy", "scipy", "matplotlib", "networkx", "cloudpickle", "tqdm", "typing-extensions", "docutils"),
+    *("numpy", "scipy", "matplotlib", "pandas", "networkx", "cloudpickle", "tqdm", "typing-extensions", "docutils"),
     "fsspec",  # for reading files
 )
 FROM_PYPI = ("ipywidgets", "anywidget", "psygnal", "comm", "chardet")

@@ -3,7 +3,9 @@
 "use strict";
 book.movedCells = (() => {
   const ALIKE = 0.5; // the share of its words that a cell must keep to count as the same one
-  const addresses = new Set([...document.querySelectorAll("a.has-moved")].map(({ href }) => href.split("#")[0]));
+  /* An absolute address leads to the full edition, which is another site. */
+  const links = document.querySelectorAll("a.has-moved:not([href*='://'])");
+  const addresses = new Set([...links].map(({ href }) => href.split("#")[0]));
 
   /* Return the cells of another chapter, each with its code and its place. A reader who is offline gets none. */
   const cellsAt = async (address) => {

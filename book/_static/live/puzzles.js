@@ -56,9 +56,10 @@ book.levels = {};
       (await show(place, other))?.view.bringIntoView();
       place.querySelector("button.db-letter")?.focus({ preventScroll: true });
     };
-    const chapter = document.querySelector(".cover-note a");
+    const chapter = document.querySelector(".cover-note a.reference");
+    const puzzles = book.addressOf("book/puzzles");
     const exits = {
-      onward: { label: "More puzzles", go: () => location.assign("puzzles.html") },
+      onward: puzzles && { label: "More puzzles", go: () => location.assign(puzzles) },
       aside: chapter && { label: "Read the chapter", go: () => chapter.click() },
     };
     const isSolved = Boolean(book.store.get(SOLVED + name));

@@ -31,8 +31,6 @@ book.python = (() => {
     return Object.fromEntries(await Promise.all(Object.entries(sums).map(load)));
   };
 
-  self.caches?.delete("python").catch(() => {}); // free the 25 MB that earlier releases cached
-
   const end = (words) => {
     running?.frame.remove();
     running = null;
