@@ -47,6 +47,7 @@ from tools._lab.originals import keep_original
 from tools._lab.sections import sections_of, split_after_headings, split_at_headings
 from tools.bets import ANSWER, HINT, SEQUEL, waiting
 from tools.chapter import KERNEL, LANGUAGE
+from tools.contents import in_edition
 from tools.outputs import WIDGET_VIEW
 from tools.stored_figures import stored
 from tools.translate import SITE, table_of
@@ -161,9 +162,10 @@ def as_in_lab(chapter: Path, elsewhere: str = ELSEWHERE, edition: Edition | None
     A link to a page that isn't a notebook is replaced by `elsewhere`, with the link's `text` and the page's `title`.
     """
     edition = edition or Edition()
-    notebook = nbformat.read(chapter, as_version=4)
     file = (chapter.relative_to(edition.root) if chapter.is_relative_to(edition.root) else chapter).as_posix()
     english = REPOSITORY / chapter.relative_to(ROOT) if chapter.is_relative_to(ROOT) else chapter
+    text = chapter.read_text("utf-8")  # The Chinese sources already follow the edition.
+    notebook = nbformat.reads(text if IS_CHINESE else in_edition(edition, file, text), as_version=4)
     if (name := file.removesuffix(".ipynb")) in edition:
         add_neighbours(notebook.cells, name, edition, BOOK)
     cells = [*split_at_headings(notebook.cells)]

@@ -62,6 +62,7 @@ def test_a_workbook_without_parts_has_the_editions_order_and_no_dead_link(workbo
     lab.update(workbook, edition_of(tmp_path, CRDTS, "consistency/index", VOTING, "summary"))
     start = (workbook / "START.md").read_text("utf-8")
     assert re.findall(r"(?m)^(\d)\. .*\((.*)\.ipynb", start) == [("1", CRDTS), ("2", VOTING), ("3", "summary")]
+    assert "Spanner" not in text_of(workbook / "summary.ipynb")
     for path in [*workbook.glob("*.ipynb"), *workbook.glob("consistency/*.ipynb")]:
         targets = re.findall(r"\]\(([\w./]+\.(?:ipynb|md))", text_of(path))
         assert [target for target in targets if not (path.parent / target).exists()] == []

@@ -55,8 +55,9 @@ def add_links(site: Path, language: str, lite_bytes: int) -> None:
         insert(manual, '<section id="run-it-yourself">.*?</h2>', f"<p>{link('source', manual, site / ARCHIVE)}</p>")
     else:
         notes.append(link("source_alone", cover, site / ARCHIVE))
-    place = COVER_NOTE if re.search(COVER_NOTE, cover.read_text("utf-8"), re.DOTALL) else BELOW_THE_TITLE
-    insert(cover, place, "".join(f'<p class="cover-note">{note}</p>' for note in notes))
+    if notes:
+        place = COVER_NOTE if re.search(COVER_NOTE, cover.read_text("utf-8"), re.DOTALL) else BELOW_THE_TITLE
+        insert(cover, place, "".join(f'<p class="cover-note">{note}</p>' for note in notes))
     for page in edition.glob("chapters/**/*.html"):
         links = []
         notebook = f"{language}/{page.relative_to(edition / 'chapters').with_suffix('.ipynb').as_posix()}"
