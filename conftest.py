@@ -21,7 +21,7 @@ from nbval.plugin import IPyNbCell, find_comment_markers
 from distlib import _routine
 from tools.outputs import Outputs, difference, without_kinds
 
-pytest_plugins = ["tests.chapters"]
+pytest_plugins = ["tests.chapters", "tests.house_style", "tests.cell_failures"]
 
 FORK_SERVER = None
 if sys.platform == "linux" and find_spec("psutil"):  # Elsewhere the kernels start in the usual, slower way.
@@ -32,6 +32,9 @@ if sys.platform == "linux" and find_spec("psutil"):  # Elsewhere the kernels sta
 
 class NotebookCell(IPyNbCell):
     """A code cell whose outputs may differ from the stored ones by rounding."""
+
+    difference = ""
+    """The first difference from the stored outputs, once the cell has run."""
 
     @classmethod
     def like(cls, item: IPyNbCell) -> NotebookCell:
@@ -49,9 +52,9 @@ class NotebookCell(IPyNbCell):
 
     def compare_outputs(self, new: Outputs, old: Outputs) -> bool:
         """Return whether the outputs match. If they don't, nbval shows `comparison_traceback` in its report."""
-        first_difference = difference(self._compared_part(old), self._compared_part(new))
-        self.comparison_traceback = [first_difference]
-        return not first_difference
+        self.difference = difference(self._compared_part(old), self._compared_part(new))
+        self.comparison_traceback = [self.difference]
+        return not self.difference
 
     def _compared_part(self, outputs: Outputs) -> Outputs:
         """Return the outputs without the kinds in nbval's `skip_compare`, and with `--nbval-sanitize-with` applied."""

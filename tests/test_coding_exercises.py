@@ -20,7 +20,7 @@ from book.cells import TAUGHT
 from book.kernel.needs import code_of, needs, used
 from distlib.caching import distribution as dist
 from tests.compiling import with_source
-from tests.repository import NOTEBOOKS, ROOT, code_cells, pages_in_order, read, source_of
+from tests.repository import NOTEBOOKS, ROOT, code_cells, pages_in_order, read, require_none, source_of
 
 ANSWERS = tomllib.loads(Path(__file__).with_name("coding_exercises.toml").read_text(encoding="utf-8"))
 CHAPTERS = {path.relative_to(ROOT / "chapters").with_suffix("").as_posix(): path for path in NOTEBOOKS}
@@ -102,16 +102,22 @@ def is_accepted(chapter, cell, said):
 
 
 @pytest.mark.parametrize("chapter", CHAPTERS)
+@pytest.mark.style
 def test_every_coding_exercise_has_answers(chapter):
+    """An `Exercise` in the notebook has its own sample answers, which test_notebook_exercises.py tries."""
     found, text = set(), ""
+    own = re.findall(r"(?m)^(\w+) = Exercise\(", "\n".join(map(source_of, read(CHAPTERS[chapter])["cells"])))
+    listed = {cell for cell, answers in ANSWERS.get(chapter, {}).items() if answers["right"]}
     for cell in read(CHAPTERS[chapter])["cells"]:
         source = source_of(cell)
         if cell["cell_type"] == "markdown":
             text = source
         elif "live" in cell["metadata"].get("tags", ()) and "def " in source:
             is_exercise = ".exercises." in source or re.search("Your turn|## Exercises", text)
-            found |= {cell["id"]} if is_exercise else set()
-    assert found == {cell for cell, answers in ANSWERS.get(chapter, {}).items() if answers["right"]}
+            has_samples = cell["id"] not in listed and any(f"{name}.check(" in source for name in own)
+            found |= {cell["id"]} if is_exercise and not has_samples else set()
+    require_none(found - listed, "Check the answers in these cells with an `Exercise` that the notebook defines")
+    require_none(listed - found, "Remove these cells, which aren't exercises, from tests/coding_exercises.toml")
 
 
 @pytest.mark.parametrize(("chapter", "cell"), [case.values for case in exercises_with("solution")])
@@ -157,10 +163,13 @@ def test_doubling_the_cluster_accepts_the_measured_fraction():
 
 
 @pytest.mark.parametrize("chapter", CHAPTERS)
+@pytest.mark.style
 def test_the_text_refers_to_an_exercise_by_its_number_in_the_book(chapter):
     numbered = [page for page in pages_in_order() if page.startswith("chapters/") and not page.endswith("index")]
+    numbers = {(str(number), page) for number, page in enumerate(numbered, start=1)}
     text = "\n".join(map(source_of, read(CHAPTERS[chapter])["cells"]))
     for reference in re.findall(r"\b[Ee]xercise (\d+(?:\.\d+)?)", text):
         chapter_number, _, number = reference.rpartition(".")
-        assert chapter_number == str(numbered.index(f"chapters/{chapter}") + 1), reference
-        assert f"**{number}. " in text
+        remedy = f"Replace `Exercise {reference}` with a link, because the numbers depend on the table of contents."
+        assert (chapter_number, f"chapters/{chapter}") in numbers, remedy
+        assert f"**{number}. " in text, remedy

@@ -2,6 +2,7 @@
 
 import json
 import os
+import re
 import subprocess
 import sys
 
@@ -108,3 +109,24 @@ def test_a_kernel_that_dies_gives_one_failure_with_its_cells_source(tmp_path):
     printed = check_notebooks(tmp_path, "--nbval-cell-timeout", "10")
     assert "1 failed, 1 passed, 1 xfailed" in printed
     assert "the fatal cell" in printed
+
+
+@pytest.mark.parametrize("options", [(), pytest.param(("-n", "2"), marks=pytest.mark.slow)], ids=["alone", "xdist"])
+def test_the_summary_names_a_broken_claim_first_and_leaves_out_its_consequences(tmp_path, options):
+    broken = 'from distlib import claim\nclaim("messages", predicted=6, simulated=7)\ntotal = 6'
+    write_notebook(tmp_path / "a.ipynb", "print('new')", broken, "twice = 2 * total", "twice", "misspelt")
+    summary = check_notebooks(tmp_path, *options).partition("what failed in the notebooks")[2].splitlines()
+    assert summary[1].startswith("Broken claim: messages: predicted 6, simulated 7.")
+    assert "(a.ipynb, cell 1, id " in summary[1]
+    assert summary[2].startswith("Error: NameError: name 'misspelt'")
+    assert summary[3].startswith("Changed output: ")
+    assert "a.ipynb::Cell 1 - Broken claim: messages" in next(line for line in summary if line.startswith("FAILED"))
+    assert "3 failed, 2 xfailed" in summary[-1]
+
+
+def test_a_failed_search_is_named_by_its_claims_words(tmp_path):
+    search = 'explore({"a": Node()}, always={"never": lambda world: False})'
+    imports = "from distlib import claim, explore\nfrom distlib.node import Node"
+    write_notebook(tmp_path / "a.ipynb", imports, f'claim("one holder", checked={search})')
+    (line,) = re.findall(r"(?m)^Broken claim: one holder: .*\(a.ipynb, cell 1", check_notebooks(tmp_path))
+    assert "never" in line

@@ -6,6 +6,7 @@ import pytest
 
 from tests.chapters import CHAPTERS
 from tests.experiments.editing import cells_of, run_edited
+from tests.repository import require_none
 
 DEFINITION = re.compile(r"\bExercise\(")
 # This runs at the end of the cell, while the notebook's classes can still find their module.
@@ -33,7 +34,7 @@ def faults_in(sources):
 @pytest.mark.parametrize("chapter", CHAPTERS)
 def test_a_notebooks_exercises_judge_their_samples_correctly(chapter):
     sources, _ = cells_of(chapter)
-    assert faults_in(sources) == {}
+    require_none(faults_in(sources).items(), "Correct the exercise's answer or hints, or its `right` and `wrong`")
 
 
 def test_a_misjudged_sample_is_found_and_no_exercise_goes_untested():

@@ -20,12 +20,13 @@ from book.titles import title_of
 from distlib import _routine
 from distlib.claims import MIME_TYPE
 from tests.book.page_rules import unnamed_pictures
-from tests.repository import NOTEBOOKS, ROOT, code_cells, is_draft, read, short, source_of
+from tests.repository import NOTEBOOKS, ROOT, code_cells, read, require_none, short, source_of
 from tools._chapter.listings import is_listing, refresh, wide_lines
 
 LONGEST_CELL_LINES = 30
 LONGEST_PROTOCOL_LINES = 45
 """The limit for a cell tagged `protocol` or `listing`, which may have to hold a whole class."""
+ALT_TEXT = '"mystnb": {"image": {"alt": "What the picture shows."}}'
 
 
 def has_tag(cell: dict[str, Any], tag: str) -> bool:
@@ -37,7 +38,7 @@ def execution_faults(notebook: dict[str, Any]) -> list[str]:
     faults = []
     for number, cell in enumerate(code_cells(notebook), start=1):
         if not source_of(cell).strip():
-            faults.append(f"code cell {number} is empty")
+            faults.append(f"code cell {number} is empty, so delete it")
         if cell["execution_count"] != number:
             faults.append(f"code cell {number} has execution count {cell['execution_count']}")
         for output in cell["outputs"]:
@@ -122,14 +123,17 @@ def silent_pictures(notebook: dict[str, Any]) -> list[str]:
     faults = []
     for number, cell in enumerate(notebook["cells"], start=1):
         if cell["cell_type"] == "markdown":
-            faults += [f"cell {number}: {found}" for found in re.findall(r"!\[\s*\]\([^)]*\)", source_of(cell))]
+            faults += [
+                f"cell {number}: put words in the brackets of {found}"
+                for found in re.findall(r"!\[\s*\]\([^)]*\)", source_of(cell))
+            ]
         for output in cell.get("outputs", []):
             data = output.get("data", {})
             html = "".join(data.get("text/html", ""))
             faults += [f"cell {number}: {fault}" for fault in unnamed_pictures(html)]
             alt = cell["metadata"].get("mystnb", {}).get("image", {}).get("alt", "")
             if not html and any(kind.startswith("image/") for kind in data) and not alt.strip():
-                faults.append(f"cell {number}: an image without alt in the cell's metadata")
+                faults.append(f"cell {number}: add {ALT_TEXT} to its metadata")
     return faults
 
 
@@ -144,36 +148,43 @@ class TestNotebook:
     """Rules for every notebook, including the labs."""
 
     def test_every_code_cell_was_run_in_order_without_error(self, path: Path) -> None:
-        assert execution_faults(read(path)) == [], "fix any cell that fails or warns, and run `make chapter`"
+        require_none(execution_faults(read(path)), "Fix any cell that fails or warns, and run `make chapter`")
 
+    @pytest.mark.style
     def test_no_code_cell_is_long(self, path: Path) -> None:
-        assert long_cells(read(path)) == [], "split the cell, or tag it `protocol` if it holds one class"
+        require_none(long_cells(read(path)), "Split the cell at 30 lines, or tag it `protocol` for 45")
 
+    @pytest.mark.style
     def test_every_folded_cell_says_what_it_is(self, path: Path) -> None:
-        assert untitled_folds(read(path)) == [], (
-            "begin each with a comment without a full stop, such as `# Draw the run`"
-        )
+        require_none(untitled_folds(read(path)), "Begin each folded cell with a title, such as `# Draw the run`")
 
     def test_a_row_of_routine_checks_hides_only_ticks(self, path: Path) -> None:
-        assert routine_faults(read(path)) == []
+        require_none(routine_faults(read(path)), "Remove the tag `routine`, or add what is missing")
 
+    @pytest.mark.style
     def test_every_exercise_has_its_own_solution_below_it(self, path: Path) -> None:
-        assert exercises_without_their_own_solution(read(path)) == []
+        require_none(
+            exercises_without_their_own_solution(read(path)),
+            "Put one fold with <summary>Solution</summary> below each of these exercises",
+        )
 
     def test_every_listing_is_the_code_of_the_library(self, path: Path) -> None:
-        assert stale_listings(read(path)) == [], "tag each of these cells `listing`, and run `make chapter`"
+        require_none(stale_listings(read(path)), "Tag each of these cells `listing`, and run `make chapter`")
 
+    @pytest.mark.style
     def test_every_listing_fits_the_page(self, path: Path) -> None:
-        assert wide_lines(read(path)["cells"]) == [], "break these lines in the library, and run `make chapter`"
+        require_none(wide_lines(read(path)["cells"]), "Break these lines in the library, and run `make chapter`")
 
+    @pytest.mark.style
     def test_there_is_no_volatile_metadata(self, path: Path) -> None:
-        assert churn(read(path)) == [], "run `make chapter`"
+        require_none(churn(read(path)), "Run `make chapter` to tidy the metadata")
 
     def test_every_image_has_alt_text(self, path: Path) -> None:
-        assert is_draft(path) or silent_pictures(read(path)) == [], "describe each image in its alt text"
+        require_none(silent_pictures(read(path)), "Describe each of these pictures")
 
+    @pytest.mark.style
     def test_its_text_is_plain_markdown(self, path: Path) -> None:
-        assert directives(read(path)) == [], "use plain Markdown, as docs/writing_a_chapter.md describes"
+        require_none(directives(read(path)), "Replace this MyST with plain Markdown, which code hosts can show")
 
 
 @pytest.mark.parametrize("folder", sorted({path.parent for path in NOTEBOOKS}), ids=short)
@@ -184,12 +195,14 @@ def test_distlib_is_not_shadowed_in_a_folder_of_notebooks(folder: Path) -> None:
     assert Path(answer.stdout.strip()) == ROOT / "distlib" / "__init__.py"
 
 
+@pytest.mark.style
 def test_only_listings_use_names_that_their_notebook_does_not_define() -> None:
     command = [sys.executable, "-m", "ruff", "check", "--isolated", "--select=F821", "--output-format=json", "chapters"]
     found = json.loads(subprocess.run(command, cwd=ROOT, capture_output=True, encoding="utf-8", check=False).stdout)
     cells = {name: read(Path(name))["cells"] for name in {each["filename"] for each in found}}
     faults = [each for each in found if not is_listing(cells[each["filename"]][each["cell"] - 1])]
-    assert [f"{each['filename']}, cell {each['cell']}: {each['message']}" for each in faults] == []
+    places = [f"{each['filename']}, cell {each['cell']}: {each['message']}" for each in faults]
+    require_none(places, "Define or import each of these names")
 
 
 def cell(source: str, count: int | None = 1, *outputs: dict[str, Any], **metadata: Any) -> dict[str, Any]:

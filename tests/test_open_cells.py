@@ -6,17 +6,13 @@ from functools import cache
 
 import pytest
 
-from tests.repository import ROOT, code_cells, is_draft, python_of, read
+from tests.repository import ROOT, code_cells, python_of, read, require_none
 from tools._chapter.listings import is_listing
 from tools.bundle_python import used
 
 WITHOUT_A_MODEL = ("lab_", "index", "project", "questions", "summary", "limits_of_consensus")
 NOTEBOOKS = sorted(path.relative_to(ROOT).with_suffix("").as_posix() for path in ROOT.glob("chapters/**/[!.]*.ipynb"))
-CHAPTERS = [
-    page
-    for page in NOTEBOOKS
-    if not page.split("/")[-1].startswith(WITHOUT_A_MODEL) and not is_draft(ROOT / f"{page}.ipynb")
-]
+CHAPTERS = [page for page in NOTEBOOKS if not page.split("/")[-1].startswith(WITHOUT_A_MODEL)]
 
 
 def cells_of(page, tag=None):
@@ -25,6 +21,7 @@ def cells_of(page, tag=None):
 
 
 @pytest.mark.parametrize("page", CHAPTERS)
+@pytest.mark.style
 def test_a_chapter_shows_its_model_and_its_experiment(page):
     for tag in ("model", "experiment"):
         assert cells_of(page, tag), f"Add a cell with the tag `{tag}`, as docs/writing_a_chapter.md describes."
@@ -33,6 +30,7 @@ def test_a_chapter_shows_its_model_and_its_experiment(page):
 
 
 @pytest.mark.parametrize("page", CHAPTERS)
+@pytest.mark.style
 def test_each_model_cell_is_compared_with_an_independent_result(page):
     sources = [python_of(cell) for cell in cells_of(page, "hide-input")]
     compared = {name for source in sources if "assert_allclose(" in source for name in used(source)}
@@ -93,10 +91,11 @@ def rerun_faults(sources):
 
 
 @pytest.mark.parametrize("page", [page for page in NOTEBOOKS if "/lab_" not in page])  # labs change real systems
+@pytest.mark.style
 def test_running_an_earlier_cell_again_gives_the_same_result(page):
     # A listing neither reads nor binds the notebook's names.
     faults = rerun_faults(["" if is_listing(cell) else python_of(cell) for cell in cells_of(page)])
-    assert not faults, "\n".join([*faults, "Give each cell a variable or a generator of its own."])
+    require_none(faults, "So that a cell can run again, give it a variable or a generator of its own")
 
 
 @pytest.mark.parametrize(

@@ -8,14 +8,10 @@ from typing import Any
 
 import pytest
 
-from tests.repository import NOTEBOOKS, is_draft, read, short, source_of
+from tests.repository import NOTEBOOKS, read, short, source_of
 
 OTHER_PAGES = {"index", "project", "questions", "summary"}
-TEACHING_CHAPTERS = [
-    path
-    for path in NOTEBOOKS
-    if path.stem not in OTHER_PAGES and not path.stem.startswith("lab_") and not is_draft(path)
-]
+TEACHING_CHAPTERS = [path for path in NOTEBOOKS if path.stem not in OTHER_PAGES and not path.stem.startswith("lab_")]
 
 
 def paper_questions(notebook: dict[str, Any]) -> list[str]:
@@ -25,8 +21,9 @@ def paper_questions(notebook: dict[str, Any]) -> list[str]:
 
 
 @pytest.mark.parametrize("path", TEACHING_CHAPTERS, ids=short)
+@pytest.mark.style
 def test_a_teaching_chapter_has_at_least_two_paper_questions(path: Path) -> None:
-    assert len(paper_questions(read(path))) >= 2, "begin two exercises like this: **3. On paper.**"
+    assert len(paper_questions(read(path))) >= 2, "Begin two exercises like this: **3. On paper.**"
 
 
 def test_only_a_numbered_heading_in_the_text_counts_as_a_question() -> None:

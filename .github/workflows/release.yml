@@ -10,6 +10,9 @@ on:
 permissions:
   contents: read
 
+env:
+  HOUSE_STYLE: required
+
 jobs:
   test:
     strategy:

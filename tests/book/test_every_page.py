@@ -23,6 +23,7 @@ from tests.book.reader import (
     collisions,
     turn,
 )
+from tests.repository import require_none
 
 pytestmark = pytest.mark.browser
 
@@ -64,11 +65,12 @@ def visit(request: pytest.FixtureRequest, browser: Browser, origins: dict[str, s
 def assert_every_formula_is_drawn(page: Page) -> None:
     assert page.locator("mjx-container").count() == page.locator("article .math").count(), page.url
     # MathJax renders even invalid formulas, and reports the error only in these elements.
-    assert page.locator("mjx-merror, [data-mjx-error]").all_inner_texts() == [], page.url
+    assert page.locator("mjx-merror, [data-mjx-error]").all_inner_texts() == [], f"Correct the LaTeX in {page.url}"
 
 
+@pytest.mark.style
 def test_the_layout_does_not_shift_while_a_page_loads(visit):
-    assert visit.shift <= LARGEST_SHIFT
+    assert visit.shift <= LARGEST_SHIFT, "Give each picture a width and a height, so that the page stays still."
 
 
 def test_every_formula_is_drawn(visit):
@@ -82,6 +84,7 @@ def test_every_dial_responds_to_the_keyboard(visit):
         assert turn(dial) == (True, True), "a dial moves, and the words or the drawing beside it do not"
 
 
+@pytest.mark.style
 def test_a_page_does_not_scroll_sideways_on_a_narrow_phone(visit):
     page = visit.reader.page
     page.set_viewport_size(PHONE)
@@ -89,20 +92,26 @@ def test_a_page_does_not_scroll_sideways_on_a_narrow_phone(visit):
         page.reload()
     page.locator("article details").evaluate_all("folds => folds.forEach(fold => { fold.open = true; })")
     page.evaluate(SETTLE)
-    assert page.evaluate("document.documentElement.scrollWidth") <= PHONE["width"]
+    assert page.evaluate("document.documentElement.scrollWidth") <= PHONE["width"], (
+        "Narrow the widest table or formula to fit a phone."
+    )
 
 
-def test_a_page_makes_no_external_requests_and_logs_no_errors(visit):
-    assert visit.reader.foreign == []
-    assert visit.reader.complaints == []
+def test_a_page_makes_no_external_requests_and_logs_no_errors(visit, request):
+    assert visit.reader.complaints == [], "Correct the output or the HTML that causes these errors."
+    request.applymarker("style")
+    assert visit.reader.foreign == [], f"Copy {visit.reader.foreign} into the book, to work offline."
 
 
 @pytest.mark.parametrize("name", [*PAGES, "search", "genindex"])
-def test_a_page_works_from_a_file_and_has_no_accessibility_violations_in_either_theme(reader, name):
+def test_a_page_works_from_a_file_and_has_no_accessibility_violations_in_either_theme(reader, name, request):
     page = reader.open(f"{name}.html")
     assert_every_formula_is_drawn(page)
-    assert not barriers_in_either_theme(page)
-    assert reader.foreign == reader.complaints == []
+    assert reader.complaints == [], "Correct the output or the HTML that causes these errors."
+    request.applymarker("style")
+    require_none(barriers_in_either_theme(page), "Remove these barriers to accessibility")
+    assert reader.complaints == [], f"Correct the cause of {reader.complaints}."
+    assert reader.foreign == [], f"Copy {reader.foreign} into the book, to work offline."
 
 
 @ON_A_PHONE
@@ -112,6 +121,7 @@ def test_a_dial_responds_on_a_phone(reader):
 
 @pytest.mark.parametrize("reader", [("file", "light", {"width": 390, "height": 844})], indirect=True, ids=["phone"])
 @pytest.mark.parametrize("name", PAGES)
+@pytest.mark.chinese
 def test_no_labels_collide_in_the_chinese_figures_on_a_phone(reader, book, name):
     if name != CHAPTER and "<text" not in (book / f"zh/{name}.html").read_text(encoding="utf-8"):
         pytest.skip("this page has no labelled figures")

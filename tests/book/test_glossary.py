@@ -27,6 +27,7 @@ def test_every_entry_points_to_a_chapter():
 
 
 @pytest.mark.parametrize(("term", "chapter"), ENTRIES)
+@pytest.mark.style
 def test_a_term_occurs_in_the_prose_of_the_chapter_that_it_points_to(term, chapter):
     is_used = re.search(rf"\b{re.escape(words(term))}", prose_of(chapter)) is not None
     assert is_used, f"{chapter} never says {term!r}. Use the term there, or update book/glossary.md."

@@ -12,14 +12,15 @@ import pytest
 
 from book._ext.ledger import rows_of, says
 from book.anchors import destination, read_table
-from book.edition import Edition
+from book.edition import Edition, all_pages
 from tests.chapters import CHAPTERS
 from tests.promise import records
-from tests.repository import ROOT, pages_in_order, read, source_of
+from tests.repository import ROOT, read, source_of
 from tools._chapter.redirects import anchors_of
 from tools.contents import with_chapters
 
 PAGES = [f"chapters/{chapter}" for chapter in CHAPTERS]
+ORIGINS = [page.name for page in all_pages()]
 REDIRECTS = read_table()
 LINK = re.compile(r"\[([^\[\]]*)\]\(([\w./-]*)(?:#([^\s)]+))?\)")
 
@@ -81,7 +82,7 @@ def fault_of(words, file, anchor):
 def test_the_links_from_and_to_a_chapter_are_right(page):
     faults = [
         f"{origin} links [{words}] to {file}#{anchor}: {fault}"
-        for origin in pages_in_order()
+        for origin in ORIGINS
         for words, file, anchor in links_on(origin)
         if (origin == page or file == f"{page}.ipynb") and (fault := fault_of(words, file, anchor))
     ]
@@ -98,10 +99,11 @@ def test_a_chapter_keeps_or_redirects_its_released_anchors(page):
 
 
 @pytest.mark.parametrize("page", PAGES)
+@pytest.mark.style
 def test_a_chapter_has_one_title_and_its_headings_skip_no_level(page):
     headings = re.findall(r"(?m)^(#+) (.*)", prose_of(page))
     wrong = [title for (above, _), (marks, title) in pairwise(headings) if not 2 <= len(marks) <= len(above) + 1]
-    assert not wrong, "give each of these headings at least two #, and at most one more than the heading above it"
+    assert not wrong, f"Give {wrong} at least two #, and at most one more than the heading above."
 
 
 def test_a_wrong_file_anchor_or_number_is_named():

@@ -15,7 +15,7 @@ from tests.book.page_rules import (
     unlabelled_controls,
     unnamed_pictures,
 )
-from tests.repository import ROOT, pages_in_order
+from tests.repository import ROOT, pages_in_order, require_none
 from tools.bundle_python import all_cells, live_cells
 
 LARGEST_COVER_BYTES = 300_000
@@ -27,16 +27,17 @@ class TestPage:
     """Checks that apply to every page in the table of contents."""
 
     def test_no_link_is_dead(self, book: Path, page: str) -> None:
-        assert dead_links(book / f"{page}.html", book) == []
+        require_none(dead_links(book / f"{page}.html", book), "Correct these links")
 
+    @pytest.mark.style
     def test_nothing_is_loaded_from_another_machine(self, book: Path, page: str) -> None:
-        assert foreign_sources(parse(book / f"{page}.html")) == []
+        require_none(foreign_sources(parse(book / f"{page}.html")), "Copy these into the book, to work offline")
 
     def test_every_image_has_alternative_text(self, book: Path, page: str) -> None:
-        assert unnamed_pictures(parse(book / f"{page}.html")) == []
+        require_none(unnamed_pictures(parse(book / f"{page}.html")), "Give these pictures alt text")
 
     def test_every_control_has_a_label(self, book: Path, page: str) -> None:
-        assert unlabelled_controls(parse(book / f"{page}.html")) == []
+        require_none(unlabelled_controls(parse(book / f"{page}.html")), "Give these controls a label")
 
     def test_it_has_a_language_a_title_and_one_top_level_heading(self, book: Path, page: str) -> None:
         soup = parse(book / f"{page}.html")
@@ -44,11 +45,13 @@ class TestPage:
         assert soup.html["lang"] == "en"
         assert soup.title is not None
         assert soup.title.get_text(strip=True)
-        assert len([heading for heading in soup.find_all("h1") if not heading.find_parent(class_="onlyprint")]) == 1
+        titles = [heading for heading in soup.find_all("h1") if not heading.find_parent(class_="onlyprint")]
+        assert len(titles) == 1, "Begin the page with one `# Title`, and give every other heading at least two #."
 
+    @pytest.mark.style
     def test_it_is_within_the_size_limit(self, book: Path, page: str) -> None:
-        limit = LARGEST_COVER_BYTES if page == pages_in_order()[0] else LARGEST_PAGE_BYTES
-        assert (book / f"{page}.html").stat().st_size <= limit
+        limit = LARGEST_COVER_BYTES if page == "book/index" else LARGEST_PAGE_BYTES
+        assert (book / f"{page}.html").stat().st_size <= limit, f"Shrink the page's figures to {limit:,} bytes."
 
 
 @pytest.mark.parametrize("page", ["search.html", "genindex.html", "index.html"])

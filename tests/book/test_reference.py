@@ -96,9 +96,10 @@ def names_in_listings(path):
 
 
 @pytest.mark.parametrize("path", [*NOTEBOOKS, *sorted((ROOT / "book").glob("*.md"))], ids=short)
+@pytest.mark.style
 def test_the_reference_lists_everything_that_a_page_uses(path):
     missing = [name for name in unlisted(code_of(path)) if name.rpartition(".")[2] not in names_in_listings(path)]
-    assert missing == [], "use only the public names that book/_ext/api_index.py lists"
+    assert missing == [], f"Replace {missing} with names from the API reference, because others may change."
 
 
 def test_live_cells_and_listings_count_as_code():

@@ -13,15 +13,17 @@ import pytest
 from book._ext.bets import BET
 from book.anchors import destination
 from book.definitions import Passage, definition
-from book.edition import Edition
+from book.edition import Edition, all_pages
 from tests.book.test_glossary import ENTRIES, words
-from tests.book.test_links import PAGES, REDIRECTS, links_on, notebook_of, prose_of
-from tests.repository import pages_in_order, source_of
+from tests.book.test_links import ORIGINS, PAGES, REDIRECTS, links_on, notebook_of, prose_of
+from tests.repository import require_none, source_of
 from tools._chapter.redirects import _anchor
 from tools._slides.selection import MARKDOWN
 
 TERMS = {words(term).removesuffix("s") for term, _ in ENTRIES}
-TITLES = {page.name: f"{page.title} {page.sidebar_title}" for page in Edition().pages if page.is_notebook}
+TITLES = {
+    page.name: f"{page.title} {page.sidebar_title}" for page in [*all_pages(), *Edition().pages] if page.name in PAGES
+}
 TOP = ""
 
 
@@ -65,7 +67,7 @@ def is_misplaced(text, anchor, sections, title):
 def misplaced_links():
     sections = {page: sections_of(notebook_of(page)) for page in PAGES}
     found = set()
-    for origin in pages_in_order():
+    for origin in ORIGINS:
         for text, file, anchor in links_on(origin):
             page, anchor = destination(REDIRECTS, file.removesuffix(".ipynb"), anchor)
             if page in PAGES and is_misplaced(text, anchor, sections[page], TITLES.get(page, "")):
@@ -74,11 +76,12 @@ def misplaced_links():
 
 
 @pytest.mark.parametrize("page", PAGES)
+@pytest.mark.style
 def test_the_links_from_and_to_a_chapter_land_on_their_definitions(page):
     name = page.removeprefix("chapters/")
-    assert not {link for link in misplaced_links() if name in link[:2]}, (
-        "Link to the section that emphasizes the term or has it in its heading. If a bet hides the definition, give it "
-        "a heading of its own. A link to the bet itself must say 'bet'."
+    require_none(
+        (f"[{text}] from {origin} to {to}" for origin, to, text in sorted(misplaced_links()) if name in (origin, to)),
+        "Link to a section that has the term in italics or in its heading, and that no bet hides",
     )
 
 
@@ -88,11 +91,12 @@ def is_defined(term, markdown):
 
 
 @pytest.mark.parametrize("page", PAGES)
+@pytest.mark.style
 def test_a_chapter_defines_the_terms_that_the_glossary_attributes_to_it(page):
     terms = {term for term, chapter in ENTRIES if f"chapters/{chapter}" == page}
     undefined = {term for term in terms if not is_defined(term, prose_of(page))}
     assert not undefined, (
-        "The glossary can only guess where these terms are defined. Put each in *italics* there, exactly as the "
+        f"The glossary can only guess where {undefined} are defined. Put each in *italics* there, exactly as the "
         "glossary spells it, or name the right chapter in book/glossary.md."
     )
 

@@ -85,6 +85,7 @@ def tagged(name: str) -> tuple[list[str], list[set[str]]]:
 
 
 @pytest.mark.parametrize("name", CHAPTERS)
+@pytest.mark.style
 def test_a_finished_protocol_has_a_check_and_cells_to_edit(name: str) -> None:
     text = "\n".join("".join(cell["source"]) for cell in CHAPTERS[name]["cells"] if cell["cell_type"] == "markdown")
     if name in CHECKED or re.search(r"^#+ The finished ", text, re.MULTILINE):

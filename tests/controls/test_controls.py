@@ -39,7 +39,7 @@ from tests.controls.notebook_claims import (
     titles_in,
 )
 from tests.controls.wording import BUTTONS, Failure, Wording, check_with, failure_after
-from tests.repository import name_of, short
+from tests.repository import name_of, require_none, short
 
 
 @cache
@@ -60,7 +60,8 @@ EDITS = [
 ]
 
 
-def require_sentence(failure):
+def require_sentence(failure, request):
+    request.applymarker("style")  # The control has failed as it should, and only the wording is left.
     # An exception in a handler gets the library's words.
     assert failure.sentences or " raises " in f" {failure.name}", (
         f"`{SENTENCES}` says nothing about this failure of {failure.name!r}. Add a sentence above the check."
@@ -68,8 +69,15 @@ def require_sentence(failure):
 
 
 @pytest.mark.parametrize("chapter", CHAPTERS)
-def test_every_checked_claim_has_a_name_and_a_control(chapter):
-    for cell in cells_of(chapter):
+@pytest.mark.style
+def test_every_checked_claim_has_a_control(chapter):
+    bare = [words for cell in cells_of(chapter) if not entries_in(cell) for words in titles_in(cell)]
+    require_none(bare, "Give each of these claims a mistake that breaks it, under `controls` in its cell's metadata")
+
+
+@pytest.mark.parametrize("chapter", CHAPTERS)
+def test_a_cells_controls_match_its_checked_claims(chapter):
+    for cell in filter(entries_in, cells_of(chapter)):
         assert len(names_in(cell)) == len(titles_in(cell)), (
             f'The cell {cell["id"]!r} prints the checked claims {titles_in(cell)}, but its metadata "controls" is '
             f"{entries_in(cell)}. List one entry there for each claim, in the same order, such as "
@@ -108,7 +116,7 @@ def test_the_code_that_a_control_quotes_still_exists(chapter):
 
 @pytest.mark.slow
 @pytest.mark.parametrize(("chapter", "name", "mistake"), CONTROLS, ids=str)
-def test_a_check_fails_with_the_mistake_that_it_rules_out(chapter, name, mistake):
+def test_a_check_fails_with_the_mistake_that_it_rules_out(chapter, name, mistake, request):
     (position, words), namespace = claim_named(chapter, name), {}
     with Wording(words, lambda: namespace).watching(is_limited=False):
         results = results_of(chapter, name, mistake, RARE_FACTOR if mistake.is_rare else 1, namespace)
@@ -119,34 +127,37 @@ def test_a_check_fails_with_the_mistake_that_it_rules_out(chapter, name, mistake
         if is_check(cells_of(chapter)[position]):
             with mistake.in_package(), pytest.raises(Failure) as raised:
                 claim(words, **results)
-            require_sentence(raised.value)
+            require_sentence(raised.value, request)
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize(("chapter", "words", "edit"), EDITS, ids=str)
-def test_a_check_notices_a_readers_edit_and_says_what_went_wrong(chapter, words, edit):
+def test_a_check_notices_a_readers_edit_and_says_what_went_wrong(chapter, words, edit, request):
     failure = failure_after(chapter, edit, check_with(chapter, words), words)
-    assert failure, "the claim passes with this edit"
+    assert failure, "The claim passes with this edit. Strengthen the check, or correct the edit."
     assert failure.name == (edit.breaks or words)
-    require_sentence(failure)
+    require_sentence(failure, request)
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize(("chapter", "button"), BUTTONS)
-def test_break_it_fails_a_check_that_says_what_went_wrong(chapter, button):
+def test_break_it_fails_a_check_that_says_what_went_wrong(chapter, button, request):
     cells = cells_of(chapter)
     edited = [cell["id"] for cell in cells].index(button["cell"])
     edit = Edit(code_of(chapter)[edited], f"{code_of(chapter)[edited]}\n".replace(button["old"], button["new"]))
     checks = (position for position, cell in enumerate(cells) if is_check(cell) and position >= edited)
     failure = next(filter(None, (failure_after(chapter, edit, position) for position in checks)), None)
-    assert failure, "every check passes with this edit"
-    require_sentence(failure)
+    assert failure, "Every check passes with this edit. Correct `break` in the cell's metadata, or add a check."
+    require_sentence(failure, request)
 
 
 @pytest.mark.parametrize("chapter", CHAPTERS)
+@pytest.mark.style
 def test_a_chapter_with_a_check_words_its_failures(chapter):
     if any(map(is_check, cells_of(chapter))):
-        assert any(f"{SENTENCES} = " in code for code in code_of(chapter))
+        assert any(f"{SENTENCES} = " in code for code in code_of(chapter)), (
+            f"Define `{SENTENCES}` above the `protocol-check` cell, to tell a reader why an edit fails."
+        )
 
 
 @pytest.mark.sweep

@@ -57,7 +57,8 @@ def metadata_of(chapter):
 
 def parameters(source):
     """Return the assignments in a cell's first paragraph, by name."""
-    statements = ast.parse(source.partition("\n\n")[0]).body
+    last_line = source.partition("\n\n")[0].count("\n") + 1
+    statements = [each for each in ast.parse(source).body if each.end_lineno <= last_line]
     return {ast.unparse(each.targets[0]): each for each in statements if isinstance(each, ast.Assign)}
 
 

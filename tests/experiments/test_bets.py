@@ -43,6 +43,7 @@ def all_cases():
 
 @pytest.mark.sweep
 @pytest.mark.parametrize(("chapter", "cell", "row", "line"), [*all_cases()])
+@pytest.mark.style
 def test_another_number_in_a_bet_crosses_no_claim(chapter, cell, row, line):
     sources, _ = cells_of(chapter)
     lines = sources[cell].splitlines()
@@ -50,6 +51,7 @@ def test_another_number_in_a_bet_crosses_no_claim(chapter, cell, row, line):
     sources[cell] = "\n".join(lines)
     outcome = run_edited(sources, cell)
     assert "✗" not in outcome.marks, (
-        "Make the claim use the bet's variables. If this number isn't part of the story, quote its line under "
+        f"With `{line.strip()}`, a claim fails. Make it use the bet's variables. "
+        "If this number isn't part of the story, quote its line under "
         f"`not_varied` in the cell's metadata.\n{outcome.text}"
     )

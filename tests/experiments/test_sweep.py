@@ -19,10 +19,12 @@ import tqdm
 
 from tests.chapters import chapter_named
 from tests.experiments.editing import cells_of, experiment, metadata_of, parameters
-from tests.repository import NOTEBOOKS, is_draft
+from tests.repository import NOTEBOOKS
+
+pytestmark = pytest.mark.style
 
 WITHOUT_A_MODEL = ("lab_", "index", "project", "questions", "summary")
-NAMES = [chapter_named(path) for path in NOTEBOOKS if not (is_draft(path) or path.stem.startswith(WITHOUT_A_MODEL))]
+NAMES = [chapter_named(path) for path in NOTEBOOKS if not path.stem.startswith(WITHOUT_A_MODEL)]
 EXPECTED = {
     (chapter, which, *variation.split(" = ", 1))
     for chapter in NAMES
@@ -80,22 +82,32 @@ FAULTS = [case for case in CASES if case[2] == "faults" and not re.fullmatch(r"\
 def test_an_experiment_begins_with_one_parameter_on_each_line(chapter):
     sources, tagged = cells_of(chapter)
     for cell in tagged:
-        assert all(name.isidentifier() for name in parameters(sources[cell])), "assign one parameter on each line"
-        assert len([*variations(sources[cell])]) >= 4, "put at least two numeric parameters above the first blank line"
-        assert any(f"{show}(" in sources[cell] for show in ("print", "claim", "table")), "show the experiment's result"
+        assert all(name.isidentifier() for name in parameters(sources[cell])), (
+            "Begin an experiment with one parameter per line."
+        )
+        assert len([*variations(sources[cell])]) >= 4, (
+            "Begin an experiment with two numeric parameters and a blank line."
+        )
+        assert any(f"{show}(" in sources[cell] for show in ("print", "claim", "table")), (
+            "Print the experiment's result."
+        )
 
 
 @pytest.mark.parametrize("chapter", NAMES)
 def test_every_expected_disagreement_is_a_variation(chapter):
     stale = [case for case in EXPECTED - {*CASES} if case[0] == chapter]
-    assert not stale, "The experiment has no such variations. Update `disagrees` in its cell's metadata."
+    assert not stale, (
+        f"Remove these from `disagrees`, because the sweep doesn't try them: {[case[2:] for case in stale]}"
+    )
 
 
 @pytest.mark.sweep
 @pytest.mark.parametrize(("chapter", "which", "name", "value"), FAULTS)
 def test_a_suggested_fault_changes_the_result(chapter, which, name, value):
     faulty, usual = (experiment(chapter, which, **values).text for values in ({name: value}, {}))
-    assert re.findall(r"\d+", faulty) != re.findall(r"\d+", usual), "suggest a fault that affects the run"
+    assert re.findall(r"\d+", faulty) != re.findall(r"\d+", usual), (
+        f"Replace {value} with a fault that affects the run."
+    )
 
 
 @pytest.mark.sweep
@@ -109,11 +121,14 @@ def test_an_experiment_agrees_with_its_model_unless_it_is_expected_not_to(chapte
     monkeypatch.setattr(tqdm.tqdm, "refresh", stop_if_endless)
     try:
         outcome = experiment(chapter, which, **{name: value})
-    except ValueError as refusal:
+    except Exception as refusal:
         # Impossible values, such as a quorum of 20 among 3 replicas, may be refused by the cell or by name.
         in_a_cell = traceback.extract_tb(refusal.__traceback__)[-1].filename.startswith("<generated")
-        if not ((in_a_cell and str(refusal).endswith(".")) or f"`{name}`" in str(refusal)):
-            raise
+        is_explained = (in_a_cell and str(refusal).endswith(".")) or f"`{name}`" in str(refusal)
+        assert isinstance(refusal, ValueError) and is_explained, (  # noqa: PT017, PT018
+            f"With {name} = {value}, the experiment raises {refusal!r}. Handle that value, or refuse it with a "
+            "ValueError whose message is a sentence."
+        )
         return
     doubt = re.search("model is too high|search is inconclusive", " ".join(outcome.text.split()))
     disagrees = not outcome.marks or "✗" in outcome.marks or doubt
@@ -122,4 +137,6 @@ def test_an_experiment_agrees_with_its_model_unless_it_is_expected_not_to(chapte
         assert disagrees, f"The model now agrees, so remove {entry}.\n{outcome.text}"
     else:
         assert not disagrees, f"Fix the experiment, or if this breaks an assumption, list {entry}.\n{outcome.text}"
-    assert not re.search(r"\bnan\b", outcome.text), "say that there is no result, instead of printing nan"
+    assert not re.search(r"\bnan\b", outcome.text), (
+        f"With {name} = {value}, say that there is no result, instead of printing nan."
+    )

@@ -17,18 +17,21 @@ WITH_A_BET = [path for path in NOTEBOOKS if any("\nmy_bet = " in source_of(cell)
 
 
 @pytest.mark.parametrize("path", WITH_A_BET, ids=short)
+@pytest.mark.style
 def test_the_answer_to_a_bet_is_hidden(path: Path) -> None:
     cells = nbformat.reads(as_in_lab(path), as_version=4).cells
-    assert "your bet:" not in str([cell.get("outputs") for cell in cells])
-    settled = next(number for number, cell in enumerate(cells) if "your bet:" in cell.source)
-    after = next(cell for cell in cells[settled:] if cell.cell_type == "markdown")
-    assert after.source == ANSWER or after.source.startswith(("## ", "### "))
+    assert "your bet:" not in str([cell.get("outputs") for cell in cells]), "Print `your bet:` only after `my_bet`."
+    settled = next((number for number, cell in enumerate(cells) if "your bet:" in cell.source), len(cells))
+    after = next((cell for cell in cells[settled:] if cell.cell_type == "markdown"), None)
+    assert after, "Settle the bet in a cell that prints the result and `your bet:`, and explain it in the text below."
+    assert after.source == ANSWER or after.source.startswith(("## ", "### ")), "Explain the bet's result in the text."
     # JupyterLab ends a fold before the first cell that has a heading of the same level or above, anywhere in its text.
     assert ANSWER.startswith("### ")
     assert not any(re.search("\n\n###? ", cell.source) for cell in cells if cell.cell_type == "markdown")
     if after.source == ANSWER:
         hidden = takewhile(lambda cell: not re.match("###? ", cell.source), cells[cells.index(after) + 1 :])
-        assert not {"model", "experiment"} & {tag for cell in hidden for tag in cell.metadata.get("tags", ())}
+        tags = {tag for cell in hidden for tag in cell.metadata.get("tags", ())}
+        assert not {"model", "experiment"} & tags, "Put a heading between the bet's answer and the model."
 
 
 def test_a_model_after_the_answer_is_visible_with_its_introduction_but_without_its_result() -> None:
