@@ -124,9 +124,10 @@ def test_the_summary_names_a_broken_claim_first_and_leaves_out_its_consequences(
     assert "3 failed, 2 xfailed" in summary[-1]
 
 
+@pytest.mark.slow
 def test_a_failed_search_is_named_by_its_claims_words(tmp_path):
-    search = 'explore({"a": Node()}, always={"never": lambda world: False})'
-    imports = "from distlib import claim, explore\nfrom distlib.node import Node"
+    search = 'explore({"a": Replica()}, always={"never": lambda world: False})'
+    imports = "from distlib import claim, explore\nfrom distlib.consistency.voting import Replica"
     write_notebook(tmp_path / "a.ipynb", imports, f'claim("one holder", checked={search})')
     (line,) = re.findall(r"(?m)^Broken claim: one holder: .*\(a.ipynb, cell 1", check_notebooks(tmp_path))
     assert "never" in line
