@@ -168,7 +168,7 @@ CHINESE_SECTIONS = {
     "时钟漂移": "consistency/timestamps.html#clock-synchronization",
     "混合逻辑时钟": "consistency/timestamps.html#hybrid-logical-clocks",
     "分布式快照": "fault_tolerance/checkpointing.html#distributed-snapshots",
-    "故障检测器": "fault_tolerance/failover.html#failure-detection-is-the-primary-dead",
+    "故障检测器": "fault_tolerance/failure_detection.html#is-the-primary-dead",
     "视图切换": "fault_tolerance/pbft.html#a-view-change-step-by-step",
     "写偏斜": "transactions/snapshot_isolation.html#snapshot-isolation-and-write-skew",
     "可串行化": "transactions/isolation.html#serializability-and-the-precedence-graph",
