@@ -21,7 +21,9 @@ LIBRARIES = (
     "ipywidgets",
     "matplotlib.backends.backend_svg",
     "matplotlib.figure",
+    "matplotlib.pyplot",
     "networkx",
+    "pandas",
     "scipy.signal",
     "scipy.stats",
 )

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any
 from unicodedata import category, east_asian_width
 
@@ -37,6 +37,7 @@ def table(rows: Iterable[Iterable[object]], columns: Iterable[object] | Mapping[
     Table
         A notebook displays it when it is the value of a cell, and `print` shows it as plain text. Like a
         :class:`~distlib.figures.figure.Figure`, it has the attribute `html`, and `save` writes it to an `.html` file.
+        Iterating over it yields the unformatted rows, so ``pandas.DataFrame(table(...))`` has typed columns.
 
     Raises
     ------
@@ -63,7 +64,7 @@ def table(rows: Iterable[Iterable[object]], columns: Iterable[object] | Mapping[
     by_column = [[row[column] for row in values] for column in range(len(headings))]
     texts = map(formatted, by_column, templates, headings)
     are_numeric = [any(map(is_number, column)) for column in by_column]
-    return _Results(headings, [*zip(*texts, strict=True)], are_numeric, " ".join(caption.split()))
+    return _Results(headings, values, [*zip(*texts, strict=True)], are_numeric, " ".join(caption.split()))
 
 
 def _read_columns(columns: Iterable[object]) -> tuple[list[str], list[str]]:
@@ -101,11 +102,22 @@ class _Results(Table):
     """A table whose cells are plain text, and whose columns of numbers are aligned on the right."""
 
     def __init__(
-        self, headings: Sequence[str], rows: Sequence[Sequence[str]], are_numeric: Sequence[bool], caption: str
+        self,
+        headings: Sequence[str],
+        values: Sequence[Sequence[object]],
+        rows: Sequence[Sequence[str]],
+        are_numeric: Sequence[bool],
+        caption: str,
     ) -> None:
         names, cells = [row[0] for row in rows], [[(words, "") for words in row[1:]] for row in rows]
         super().__init__(names, headings[1:], cells, corner=headings[0], alt=caption, caption=caption)
-        self._lines, self._are_numeric = [headings, *rows], are_numeric
+        self._lines, self._values, self._are_numeric = [headings, *rows], values, are_numeric
+
+    def __iter__(self) -> Iterator[tuple[object, ...]]:
+        class Row(tuple[object, ...]):
+            _fields = tuple(self._lines[0])  # pandas names its columns after these, as it does for a named tuple.
+
+        return map(Row, self._values)
 
     def _render(self) -> str:
         grid = self._grid(f'aria-label="{escape(self.caption)}"')

@@ -7,6 +7,7 @@ from decimal import Decimal
 from fractions import Fraction
 
 import numpy as np
+import pandas as pd
 import pytest
 from bs4 import BeautifulSoup
 
@@ -180,3 +181,11 @@ def test_a_table_needs_only_the_standard_library():
     code = "from distlib import table; print(table([[0.5]], ['a'], 'One.'))"
     answer = subprocess.run([sys.executable, "-S", "-c", code], cwd=ROOT, capture_output=True, text=True, check=True)
     assert answer.stdout.split() == ["a", "0.5", "One."]
+
+
+def test_a_data_frame_of_a_table_has_the_unformatted_values_in_typed_columns():
+    rows = [("none", 1200, 0.31234, False, None), ("deadline", 3, 0.99, True, 2.5)]
+    frame = pd.DataFrame(table(rows, ["", "runs", "share served", "recovers", "runs"], "Two defences."))
+    assert [*frame.columns] == ["", "runs", "share served", "recovers", "runs"]
+    assert [dtype.kind for dtype in frame.dtypes] == [*"Oifbf"]
+    assert [*frame["share served"]] == [0.31234, 0.99]
