@@ -1,4 +1,4 @@
-"""Say below each experiment how to run it. Under ``make read``, the page replaces this line with a Run button."""
+"""Say how to run each experiment and each exercise in modelling. Under ``make read``, a Run button replaces this."""
 
 from __future__ import annotations
 
@@ -33,10 +33,10 @@ def note(page: str, language: str, *, is_hosted: bool) -> str:
 
 
 def add_notes(app: Sphinx, doctree: nodes.document, page: str) -> None:
-    """Add the line to the experiments that can't run in the page's own Python."""
+    """Add the line to those cells, if they can't run in the page's own Python."""
     html = note(page, app.config.language, is_hosted=bool(app.config.repository_address))
     for cell in doctree.findall(nodes.container) if is_teaching_chapter(page) else ():
-        if "tag_experiment" in cell["classes"] and LIVE_CLASS not in cell["classes"]:
+        if {"tag_experiment", "tag_modelling"} & {*cell["classes"]} and LIVE_CLASS not in cell["classes"]:
             cell.append(nodes.raw("", html, format="html"))
 
 
