@@ -19,6 +19,8 @@ are listed. A heading or claim that was only renamed or moved gets a redirect in
 lost heading, the command asks you to name the target:
 
     python -m tools.chapter consistency/voting --redirect recap=summary --redirect flp=chapters/trends#limits
+
+A preview passes `--draft`, which skips that comparison, and reuses the last run's outputs if only the prose has changed.
 """
 
 from __future__ import annotations
@@ -44,6 +46,7 @@ from nbclient.exceptions import CellExecutionError, CellTimeoutError
 from book.checks import collapse, folded_cells
 from distlib import _routine
 from distlib._console import tolerate_any_encoding
+from tools._chapter.last_run import LastRun
 from tools._chapter.listings import UnlistableError, refresh
 from tools._chapter.redirects import Redirects, write_redirects
 from tools._chapter.stale_numbers import stale_numbers
@@ -273,23 +276,32 @@ def differences(old: str, new: str) -> list[str]:
     return changed or ["the file's formatting"]
 
 
-def process(path: Path, *, check: bool, timeout_seconds: int, tell: Tell, named: Mapping[str, str]) -> bool:
+def process(
+    path: Path, *, check: bool, timeout_seconds: int, tell: Tell, named: Mapping[str, str], is_draft: bool = False
+) -> bool:
     """Run one notebook, and save it unless `check` is set. `named` gives the targets of its lost anchors.
 
     Return False if `check` finds a change, or if a lost anchor still needs a target.
     """
+    is_in_book = path.resolve().is_relative_to(CHAPTERS)
     old = path.read_text(encoding="utf-8")
     notebook = load(old)
     before = [cell.get("outputs", []) for cell in notebook.cells]
     tell(f"{path}")
     refresh(notebook.cells)
-    begun = time.monotonic()
-    run(notebook, path.parent, timeout_seconds, tell)
+    last_run = LastRun(path, notebook) if is_in_book and not check else None
+    if is_draft and last_run and last_run.restore():
+        tell("not run again, because the code hasn't changed")
+    else:
+        begun = time.monotonic()
+        run(notebook, path.parent, timeout_seconds, tell)
+        tell(f"ran in {time.monotonic() - begun:.1f} s")
+        if last_run:
+            last_run.save()
     for cell, outputs in zip(notebook.cells, before, strict=True):
         if outputs and not difference(outputs, cell.outputs) and not is_folded(outputs):
             keep(outputs, cell)
     new = canonical(notebook)
-    tell(f"ran in {time.monotonic() - begun:.1f} s")
     for note in notes(notebook):
         tell(f"note: {note}")
     if new == old:
@@ -301,7 +313,7 @@ def process(path: Path, *, check: bool, timeout_seconds: int, tell: Tell, named:
             _save(path, old, new)
     if check:
         return new == old
-    if not path.resolve().is_relative_to(CHAPTERS):
+    if is_draft or not is_in_book:
         return True
     earlier = load(_committed(path) or old)
     for note in stale_numbers(earlier, notebook):
@@ -355,6 +367,7 @@ def main(arguments: Sequence[str] | None = None) -> int:
     parser = argparse.ArgumentParser("python -m tools.chapter", description="Run notebooks and store their outputs.")
     parser.add_argument("names", nargs="+", metavar="NAME", help="such as transactions/two_phase_commit")
     parser.add_argument("--check", action="store_true", help="change nothing; exit 1 if anything would change")
+    parser.add_argument("--draft", action="store_true", help="run only if the code has changed; write no redirects")
     parser.add_argument(
         "--timeout", type=int, default=TIMEOUT_SECONDS, metavar="SECONDS", help="time limit per cell (%(default)s)"
     )
@@ -364,8 +377,8 @@ def main(arguments: Sequence[str] | None = None) -> int:
     options = parser.parse_args(arguments)
     if wrong := [pair for pair in options.redirect if not re.fullmatch(r"[\w-]+=([\w/]+#)?[\w-]+", pair)]:
         parser.error(f"a redirect must be OLD=NEW or OLD=chapters/NAME#NEW, got {wrong[0]!r}")
-    if options.redirect and (options.check or len(options.names) > 1):
-        parser.error("--redirect needs exactly one chapter, and can't be combined with --check")
+    if options.redirect and (options.check or options.draft or len(options.names) > 1):
+        parser.error("--redirect needs exactly one chapter, and can't be combined with --check or --draft")
     named = dict(pair.split("=") for pair in options.redirect)
 
     def tell(line: str) -> None:
@@ -378,7 +391,14 @@ def main(arguments: Sequence[str] | None = None) -> int:
         return 2
     try:
         passed = [
-            process(path, check=options.check, timeout_seconds=options.timeout, tell=tell, named=named)
+            process(
+                path,
+                check=options.check,
+                timeout_seconds=options.timeout,
+                tell=tell,
+                named=named,
+                is_draft=options.draft,
+            )
             for path in paths
         ]
     except (ChapterError, UnlistableError) as error:

@@ -16,7 +16,7 @@ import pytest
 from playwright.sync_api import Browser, Page, expect, sync_playwright
 
 from book.serve import make_server
-from make import CHROMIUM
+from make import CHROMIUM, PREVIEW
 from tests.book.firefox import Firefox
 from tests.book.playing import ONLY_WANTED_BOARDS
 from tests.book.reader import DESK, PATIENCE_MILLISECONDS, SKIP_BETS, Reader
@@ -30,8 +30,14 @@ QUIET = ["--disable-background-networking", "--disable-component-update", "--dis
 
 
 @pytest.fixture(scope="session")
-def book() -> Path:
-    """Return the folder of the built pages."""
+def book(pytestconfig: pytest.Config) -> Path:
+    """Return the folder of the built pages. With `--chapter`, it has only the page that `make check-chapter` built."""
+    if chapter := pytestconfig.option.chapter:
+        folder = ROOT / PREVIEW / "_build" / "html"
+        page, notebook = folder / f"chapters/{chapter}.html", ROOT / f"chapters/{chapter}.ipynb"
+        is_current = page.exists() and page.stat().st_mtime >= notebook.stat().st_mtime
+        assert is_current, f"The page is missing or out of date. Run  make check-chapter NAME={chapter}"
+        return folder
     command = [sys.executable, "make.py", "book"]
     with exclusive(ROOT):  # so that parallel test processes build the book only once
         made = subprocess.run(command, cwd=ROOT, capture_output=True, encoding="utf-8", errors="replace", check=False)

@@ -138,6 +138,18 @@ def errors_of(process: "subprocess.Popen[bytes]") -> "Iterator[bytes]":
             return
 
 
+@contextmanager
+def variable(name: str, value: str) -> "Iterator[None]":
+    """Set an environment variable for the commands that the block runs."""
+    before = dict(os.environ)
+    os.environ[name] = value
+    try:
+        yield
+    finally:
+        del os.environ[name]
+        os.environ.update(before)
+
+
 def remove(path: Path) -> None:
     """Remove a file, a symbolic link or a directory tree, if it exists. A mounted volume can only be emptied."""
     if path.is_symlink() or path.is_file():
