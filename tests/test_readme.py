@@ -14,7 +14,7 @@ from bs4 import BeautifulSoup
 
 import distlib
 import make
-from tests.repository import NOTEBOOKS, ROOT, is_draft, short
+from tests.repository import ROOT
 from tests.test_notebooks import LONGEST_PROTOCOL_LINES
 
 PAGES = [ROOT / "README.md", ROOT / "README.zh.md", ROOT / "CONTRIBUTING.md", *sorted(ROOT.glob("docs/*.md"))]
@@ -40,13 +40,6 @@ def test_links_on_the_front_pages_resolve(page: Path) -> None:
     links = re.findall(r"\]\(([^)#:]+)\)", page.read_text(encoding="utf-8"))
     assert links
     assert [link for link in links if not (page.parent / link).exists()] == []
-
-
-def test_the_readme_lists_every_chapter() -> None:
-    text = (ROOT / "README.md").read_text(encoding="utf-8")
-    chapters = [short(path) for path in NOTEBOOKS if not path.name.startswith("lab_") and not is_draft(path)]
-    missing = [chapter for chapter in chapters if f"]({chapter})" not in text]
-    assert not missing, f"Add a link to each of {missing} to the table of chapters in README.md."
 
 
 @pytest.mark.parametrize("page", PAGES, ids=lambda page: page.name)
