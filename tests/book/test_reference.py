@@ -11,17 +11,17 @@ from pkgutil import resolve_name
 from symtable import symtable
 
 import pytest
-import yaml
 
 from book._ext.api_index import MAIN_PAGE, chapter_packages, public_names
+from book.edition import Edition
 from distlib import VERBS
 from distlib.__main__ import _COMMANDS
 from tests.book.page_rules import anchors, parse
 from tests.repository import NOTEBOOKS, ROOT, code_cells, pages_in_order, python_of, read, short, source_of
 from tools.bundle_python import used
 from tools.paper import printed_pages
-from tools.translate import SITE, entries_of, table_of
-from tools.translation.build import mark_english_pages
+from tools.translate import SITE, table_of
+from tools.translation.contents import translated_toc
 
 PUBLIC = public_names()
 REFERENCE = [page for page in pages_in_order() if page.startswith("book/reference")]
@@ -254,12 +254,12 @@ def test_the_chinese_address_of_the_reference_leads_to_the_english_page(book):
 
 
 def test_the_chinese_table_of_contents_marks_the_pages_that_are_in_english():
-    toc = yaml.safe_load((ROOT / "_toc.yml").read_text(encoding="utf-8"))
-    mark_english_pages(toc, table_of("program") | table_of(SITE))
-    marked = {entry["file"] for entry in entries_of(toc) if entry.get("title", "").endswith("（英文）")}
+    toc = translated_toc(Edition(ROOT / "_toc.yml"), table_of("program") | table_of(SITE))
+    entries = [entry for part in toc["parts"] for entry in part["chapters"]]
+    marked = {entry["file"] for entry in entries if entry.get("title", "").endswith("（英文）")}
     assert marked >= set(REFERENCE)
     assert "book/glossary" not in marked
-    titles = [entry["title"].removesuffix("（英文）") for entry in entries_of(toc) if entry["file"] in REFERENCE]
+    titles = [entry["title"].removesuffix("（英文）") for entry in entries if entry["file"] in REFERENCE]
     assert [title for title in titles if title.isascii()] == []
 
 

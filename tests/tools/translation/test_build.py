@@ -76,7 +76,7 @@ def test_an_edit_that_sphinx_cannot_see_rebuilds_every_chinese_page(tmp_path, mo
 
 def test_unchanged_scripts_and_settings_are_not_written_again(tmp_path, monkeypatch):
     monkeypatch.setattr(build, "SOURCES", tmp_path)
-    monkeypatch.setattr(build, "pages_of_book", list)
+    monkeypatch.setattr(build, "write_pages", lambda *_: None)
     build.write_sources()
     files = [path for path in tmp_path.rglob("*") if path.is_file()]
     for path in files:
