@@ -44,6 +44,7 @@ from tools._lab.links import link_to_cells, without_cell_links
 from tools._lab.old_workbooks import migrate, with_plain_folds
 from tools._lab.omitted_links import replace_links, without_omitted_links
 from tools._lab.originals import keep_original
+from tools._lab.pictures import attach_pictures
 from tools._lab.sections import sections_of, split_after_headings, split_at_headings
 from tools.bets import ANSWER, HINT, SEQUEL, waiting
 from tools.chapter import KERNEL, LANGUAGE
@@ -183,6 +184,7 @@ def as_in_lab(chapter: Path, elsewhere: str = ELSEWHERE, edition: Edition | None
     for cell in notebook.cells:
         if cell.cell_type == "markdown":
             link_to_cells(cell, english)
+            attach_pictures(cell, english.parent)
     kernel = KERNEL | {"display_name": "Python 3 (ipykernel)"}
     language = LANGUAGE | {"version": platform.python_version()}
     notebook.metadata = nbformat.from_dict({"kernelspec": kernel, "language_info": language})

@@ -96,3 +96,12 @@ def test_a_section_that_moves_while_a_chapter_is_omitted_does_not_make_its_copy_
     monkeypatch.setitem(links.REDIRECTS, f"chapters/{VOTING}", {"moved": f"chapters/{GOSSIP}#further-reading"})
     lab.update(workbook, edition_of(tmp_path, VOTING))
     assert lab.update(workbook, edition_of(tmp_path, CRDTS)) == []
+
+
+def test_a_picture_beside_a_guests_chapter_travels_with_its_copy(tmp_path):
+    (tmp_path / "my chain.png").write_bytes(b"abc")
+    text = nbformat.v4.new_markdown_cell("![A chain](my%20chain.png), from `![A chain](my%20chain.png)`")
+    nbformat.write(nbformat.v4.new_notebook(cells=[text]), tmp_path / "guest.ipynb")
+    (cell,) = nbformat.reads(lab.as_in_lab(tmp_path / "guest.ipynb"), as_version=4).cells
+    assert cell.source == "![A chain](attachment:picture-1.png), from `![A chain](my%20chain.png)`"
+    assert cell.attachments == {"picture-1.png": {"image/png": "YWJj"}}
