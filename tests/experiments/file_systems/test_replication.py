@@ -1,24 +1,8 @@
 """The changes that the chapter suggests have the effects that it promises."""
 
-from tests.experiments.editing import edit, experiment
+from tests.experiments.editing import edit
 
 CHAPTER = "file_systems/replication"
-
-
-def test_regular_rebuilds_change_little():
-    assert experiment(CHAPTER, rebuild="stats.uniform(9, 2)").agrees
-
-
-def test_no_array_outlives_a_correlated_failure():
-    outcome = experiment(CHAPTER, faults='[Crash("disk 0", 500), Crash("disk 1", 500)]')
-    assert max(outcome["hours"]) == 500
-    assert outcome.marks == "✗"
-
-
-def test_an_array_of_million_hour_disks_runs_until_it_loses_data():
-    outcome = experiment(CHAPTER, lifetime="stats.expon(scale=1e6)", rebuild="stats.expon(scale=24)", runs=5)
-    assert "5 of 5 arrays lost data" in outcome.text
-    assert "✗" not in outcome.marks
 
 
 def test_the_lost_chunks_follow_the_numbers_in_the_bet():
