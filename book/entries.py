@@ -1,11 +1,11 @@
 """Drop the entries of a list that concern only pages which an edition omits.
 
-An *entry* is a paragraph, a list item, a table's row, a directive or a term of the glossary. It stays if the edition has
-one of the chapters that it links to or, if it links to none, one of its other pages. A term also stays if a chapter of
-the edition uses it. A list, a table or a section that loses all its entries goes too. Only whole entries are dropped,
-so the rest can still be translated.
+An *entry* is a paragraph, a list item, a table's row, a directive or a term of the glossary. It goes if the edition
+omits all the chapters that it links to. In an entry that links to no chapter, the other linked pages decide. A term
+also stays if a chapter of the edition uses it. A list, a table or a section that loses all its entries goes too. Only
+whole entries are dropped, so the rest can still be translated.
 
-A comment in an entry, or in a section's heading, changes the rule. It names pages by their paths from the book's folder:
+A comment in an entry, or in a section's heading, changes the rule. It names pages as `_toc.yml` does:
 
 ==========================  ============================================================================================
 `<!-- about a b -->`        It stays as though it also linked to these pages.
@@ -38,7 +38,7 @@ LISTINGS = {
     *(f"book/{name}" for name in ("index", "mirror", "glossary", "revision", "corrections", "puzzles")),
     *(f"chapters/{name}" for name in ("summary", "questions")),
 }
-RULE = re.compile(r" ?<!-- (about|needs|in this order|always|continues|otherwise|if empty)((?: [\w/]+)*) -->")
+RULE = re.compile(r" ?<!-- (about|needs|in this order|always|continues|otherwise|if empty)((?: \w\S*)*) -->")
 LINK = re.compile(
     r"\]\((?P<file>[\w./-]+)\.(?:ipynb|md)[#)]|\{(?P<role>doc|chapter)\}`(?:[^`]*<)?(?P<name>[\w./-]+)>?`"
 )
@@ -163,7 +163,7 @@ class _Selection:
         subjects = [name for name in linked + named if name.startswith(CHAPTERS)] or linked + named
         if rule == "always" or (block.kind == "term" and self._is_used(self.lines[block.start])):
             return True
-        if not subjects:
+        if not subjects and rule != "about":
             return True if rule or block.kind == "item" else None
         return not all(map(self.edition.omits, subjects))  # A misspelt link stays, so that the build reports it.
 

@@ -1,7 +1,7 @@
 """Make the pages that list chapters follow an edition, whenever they are built, translated or copied.
 
-The cover's cards and the map's table of chapters are generated from the edition (see `book/edition.py`). The other lists
-are written by hand, for the whole book, and `book/entries.py` drops what an edition doesn't need.
+The cover's cards and the map's table of chapters are generated from the edition (see `book/edition.py`). The other
+lists are written by hand, for the whole book, and `book/entries.py` drops what an edition doesn't need.
 """
 
 from __future__ import annotations
@@ -14,7 +14,9 @@ from pathlib import Path
 from book.edition import CHAPTERS, Edition, Page, Part
 from book.entries import is_listing, without_omitted, without_rules
 
-COVER, MAP = "book/index.md", "book/mirror.md"
+COVER, MAP, REVISION = "book/index.md", "book/mirror.md", "book/revision.md"
+RULES = re.compile(r"(?m)^##+ .* on one page$")
+"""Matches the heading of the section that a chapter gives to the revision page."""
 PROJECT = "chapters/project"
 """The one notebook that the map leaves out. Its lines on the cover are written by hand."""
 GRID = re.compile(r"(?ms)^(?P<start>::::\{grid\} 1\n:class-container: plan\n\n)(?P<cards>.*?)^::::\n")
@@ -47,12 +49,15 @@ def sources_of(edition: Edition, name: str) -> list[Path]:
     """Return the other files on which the text of a file depends."""
     if not is_listing(posixpath.splitext(name)[0]):
         return []
-    chapters = edition.pages if name in (COVER, MAP, "book/glossary.md") else []
+    chapters = edition.pages if name in (COVER, MAP, REVISION, "book/glossary.md") else []
     return [edition.toc, *(page.path for page in chapters if page.is_notebook)]
 
 
 def _filled(edition: Edition, name: str, text: str) -> str:
     """Return a text with its generated list, if it has one."""
+    if name == REVISION:  # `book/_ext/revision.py` adds the sections themselves, in the reader's language.
+        names = [page.name for page in edition.chapters if RULES.search(page.prose)]
+        return f"{text}\n<!-- {' '.join(['about', *names])} -->\n"
     if name not in (COVER, MAP):
         return text
     if (place := (GRID if name == COVER else TABLE).search(text)) is None:

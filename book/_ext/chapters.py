@@ -1,9 +1,9 @@
 """The role ``chapter``: a link to a chapter, ``{chapter}`Two-phase commit <transactions/two_phase_commit>```.
 
-This extension also adds search keywords for each chapter: those in its notebook's metadata (see `tools/contents.py`),
+This extension also adds search keywords for each chapter: those in its notebook's metadata (see `book/edition.py`),
 the terms that the glossary attributes to it, and the other products' settings that it quotes.
 It supports link targets of the form `<a id="q-six"></a>`, which also work, invisibly, in JupyterLab and on code hosts.
-A link can also lead to a section of another page.
+A link can also lead to a section of another page, and the cover's buttons lead only to pages of the edition.
 """
 
 from __future__ import annotations
@@ -17,8 +17,11 @@ from typing import Any
 from docutils import nodes
 from sphinx import addnodes
 from sphinx.application import Sphinx
+from sphinx.util import docname_join
 from sphinx.util.docutils import ReferenceRole
 from sphinx.util.index_entries import split_index_msg
+
+from book._ext.listed_pages import edition_of
 
 FOLDER = "chapters/"
 _GLOSSARY_ENTRY = re.compile(r"(?m)^(\S.*)\n(\S.*)\n  .*\{chapter\}`[^`]*<([^`>]+)>`")
@@ -66,6 +69,17 @@ def name_sections(app: Sphinx, doctree: nodes.document) -> None:
         known.update({anchor: (section.line, anchor, section[0].astext()) for anchor in section["ids"]})
 
 
+def fit_cover_buttons(app: Sphinx, doctree: nodes.document) -> None:
+    """Let the cover's first button lead to the edition's first chapter, and remove any button for an omitted page."""
+    for row in doctree.findall(lambda node: isinstance(node, nodes.paragraph) and "cover-actions" in node["classes"]):
+        edition, buttons = edition_of(app), list(row.findall(addnodes.pending_xref))
+        if edition.chapters:
+            buttons[0]["reftarget"] = f"/{edition.chapters[0].name}"
+        for button in buttons:
+            if edition.omits(docname_join(app.env.docname, button["reftarget"])):
+                button.parent.remove(button)
+
+
 def enter_search_words(app: Sphinx) -> Iterable[tuple[str, dict[str, Any], str]]:
     """Add the keywords to the search index as "main" entries, which rank first.
 
@@ -95,5 +109,6 @@ def setup(app: Sphinx) -> dict[str, Any]:
     app.add_role("chapter", ChapterRole())
     app.connect("source-read", see_targets)
     app.connect("doctree-read", name_sections)
+    app.connect("doctree-read", fit_cover_buttons)
     app.connect("html-collect-pages", enter_search_words)
     return {"version": "1", "parallel_read_safe": False, "parallel_write_safe": True}

@@ -52,9 +52,8 @@ def note_passages(app: Sphinx, doctree: nodes.document) -> None:
 
 def divide_by_letter(app: Sphinx, doctree: nodes.document) -> None:
     """Give each initial of the glossary a section, and put a row of links to them above the first one."""
-    if app.env.docname != GLOSSARY:
+    if app.env.docname != GLOSSARY or not (glossary := doctree.next_node(addnodes.glossary)):
         return
-    glossary = doctree.next_node(addnodes.glossary)
     links, sections = nodes.paragraph(classes=["glossary-letters", "d-print-none"]), []
     entries = list(glossary.findall(nodes.definition_list_item))
     for letter, group in groupby(entries, lambda entry: entry.astext()[0].upper()):
@@ -90,7 +89,7 @@ def link_entries(app: Sphinx, doctree: nodes.document, page: str) -> None:
         names = [term.astext() for term in entry.findall(nodes.term)]  # in English, and then in Chinese
         for link in list(entry.findall(nodes.reference))[-1:]:
             file = posixpath.normpath(posixpath.join(posixpath.dirname(page), link.get("refuri", "")))
-            passages = vars(app.env)["passages"].get(file.removesuffix(".html"), [])
+            passages = vars(app.env).get("passages", {}).get(file.removesuffix(".html"), [])
             if anchor := _anchor(names if app.config.language == "en" else names[::-1], passages):
                 link["refuri"] += f"#{anchor}"
                 addresses.update({term["ids"][0]: f"{file}#{anchor}" for term in entry.findall(nodes.term)})
@@ -101,7 +100,7 @@ def link_index(app: Sphinx, page: str, template: str, context: dict[str, Any], d
     for _letter, entries in context.get("genindexentries", ()):
         for _name, (links, *_) in entries:
             links[:] = [
-                (style, vars(app.env)["definitions"].get(address.partition("#")[2], address))
+                (style, vars(app.env).get("definitions", {}).get(address.partition("#")[2], address))
                 for style, address in links
             ]
 

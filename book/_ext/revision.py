@@ -1,4 +1,4 @@
-"""Append each chapter's section "… on one page" to `book/revision.md`, in the book's order."""
+"""Append each chapter's section "… on one page" to `book/revision.md`, in the edition's order."""
 
 from __future__ import annotations
 
@@ -11,9 +11,11 @@ from typing import Any
 from docutils.nodes import make_id
 from sphinx.application import Sphinx
 
+from book._ext.listed_pages import edition_of
 from book.checks import english_cells
+from book.entries import is_listing
+from tools.contents import RULES
 
-HEADING = re.compile(r"##+ .* on one page\n")
 PAGE = "book/revision"
 RELATIVE_LINK = re.compile(r"(?<=\]\()(?!\w+:)[^#)]*")
 
@@ -28,12 +30,12 @@ def append_summaries(app: Sphinx, page: str, source: list[str]) -> None:
     """Add the sections in this edition's language, each with a link to its chapter."""
     if page != PAGE:
         return
-    for name in re.findall(r"file: (chapters/\S+)", Path(app.srcdir, "_toc.yml").read_text(encoding="utf-8")):
+    for name in (page.name for page in edition_of(app).chapters if page.is_notebook and not is_listing(page.name)):
         chapter = f"{name}.ipynb"
         app.env.note_dependency(chapter)
         cells = json.loads(Path(app.srcdir, chapter).read_bytes())["cells"]
         for english, cell in zip(english_cells(name), cells, strict=True):
-            if HEADING.match(text := "".join(english["source"])):
+            if RULES.match(text := "".join(english["source"])):
                 rules = relinked("".join(cell["source"]).lstrip("#"), chapter)
                 source[0] += f"\n\n##{rules}\n\n→ {{doc}}`/{name}`\n"
                 anchors = map(make_id, re.findall("(?m)^#+ (.*)", text))

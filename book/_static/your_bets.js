@@ -1,4 +1,4 @@
-/* List all the bets stored in this browser on the summary page. */
+/* List the stored bets of this edition's chapters on the summary page. */
 "use strict";
 {
   const { KEPT, counted, distance, isClose } = book.bets;
@@ -20,7 +20,9 @@
     // This edition's words and results replace the stored ones, which remain only for a bet that the book has retired.
     const current = JSON.parse(place.dataset.bets);
     const kept = book.store.names(KEPT).map((name) => ({ ...book.store.get(name), ...current[name.slice(KEPT.length)], page: name.split(" ")[1] }));
-    const bets = kept.filter(({ bet, result, isEndless }) => Number.isFinite(bet) && (isEndless || Number.isFinite(result)));
+    // A bet in a chapter that the edition omits stays in the store, but isn't listed.
+    const pages = new Set(Object.keys(current).map((name) => name.split(" ")[0]));
+    const bets = kept.filter(({ page, bet, result, isEndless }) => pages.has(page) && Number.isFinite(bet) && (isEndless || Number.isFinite(result)));
     if (!bets.length) return;
     bets.sort((one, other) => miss(other) - miss(one));
     const right = bets.filter((one) => !one.isEndless && isClose(one)).length;
