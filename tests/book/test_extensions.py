@@ -228,6 +228,7 @@ def test_a_bets_result_is_the_only_number_in_the_last_clause(printed, result):
     assert load("bets").outcome(f"{printed}, your bet: 9") == result
 
 
+@pytest.mark.style
 def test_every_bet_is_compared_with_the_last_result_that_is_printed_before_it():
     bets = load("bets")
     cells = [cell for path in (ROOT / "chapters").glob("**/*.ipynb") for cell in read(path)["cells"]]
@@ -237,7 +238,9 @@ def test_every_bet_is_compared_with_the_last_result_that_is_printed_before_it():
     for printed in settled:
         about = bets.described(printed, "")
         last = re.findall(r"(?<!of )(?<![\w,.])\d[\d,.]*", printed.partition("your bet:")[0])[-1]
-        assert about["isEndless"] or about["result"] == float(last.replace(",", "")), printed
+        assert about["isEndless"] or about["result"] == float(last.replace(",", "")), (
+            f"Print the bet's result last before `your bet:` in {printed!r}."
+        )
 
 
 def test_a_question_mark_stays_with_its_bet_and_a_unit_with_its_number(small_book):

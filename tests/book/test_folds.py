@@ -153,6 +153,7 @@ def test_a_tables_formatting_is_folded_but_not_its_rows_or_a_name_that_another_c
     assert labels(small, "tables") == ["Formatting", "Formatting", "Code", "Formatting"]
 
 
+@pytest.mark.style
 def test_no_open_cell_of_the_book_shows_a_caption_on_a_line_of_its_own_or_a_tables_formats():
     faults = []
     for path in ROOT.glob("chapters/**/[!.]*.ipynb"):
