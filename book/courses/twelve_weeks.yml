@@ -1,5 +1,5 @@
 # The twelve-week course. To make your own, copy this file, cut it, and run: make book TOC=my_course.yml
-# The notes for teachers (book/teaching.md) explain it, and derive their plan from it.
+# A part whose caption begins like "Week 3" is a week. The plan in the notes for teachers and the exams follow the weeks.
 format: jb-book
 root: book/index
 options:
@@ -74,3 +74,62 @@ parts:
       - file: book/teaching
       - file: book/reference
         title: API reference
+
+# All the rest is optional. An entry about a page that you have cut is ignored, so you needn't delete it.
+meta:
+  # Links to the pages that this edition omits lead to this site. Without it, they become plain text.
+  # full_edition: https://example.org/distributed-systems/
+
+  # The last week that the midterm covers, or 0 for no midterm. By default, it covers the first half.
+  # midterm_after_week: 6
+
+  # An assignment is set in the week of the chapter after `with`. Its `page` counts as reading, from the section whose
+  # title begins with `from` up to the one that begins with `until`.
+  assignments:
+    - with: chapters/tools
+      task: the bets and the puzzles
+      page: book/puzzles
+    - with: chapters/consistency/timestamps
+      task: "store, step 1: deduplication"
+      page: chapters/project
+      until: Step 2
+    - with: chapters/consistency/broadcast
+      task: "store, step 2: persistence"
+      page: chapters/project
+      from: Step 2
+      until: Step 3
+    - with: chapters/consistency/leader_election
+      task: "store, step 3: leader election"
+      page: chapters/project
+      from: Step 3
+      until: Step 4
+    - with: chapters/consistency/consensus
+      task: "store, step 4: log replication"
+      page: chapters/project
+      from: Step 4
+      until: Step 5
+    - with: chapters/consistency/limits_of_consensus
+      task: a protocol of their own
+      page: book/your_own
+      until: Modelling timers
+    - with: chapters/fault_tolerance/failover
+      task: the lab on PostgreSQL failover
+      page: chapters/fault_tolerance/lab_postgres
+    - with: chapters/caching/distribution
+      task: revision, from the summary
+      page: chapters/summary
+
+  # The lectures to give if you have only one a week. The plan marks them with a dagger.
+  main_lectures:
+    - chapters/background
+    - chapters/consistency/timestamps
+    - chapters/consistency/broadcast
+    - chapters/consistency/voting
+    - chapters/consistency/leader_election
+    - chapters/consistency/consensus
+    - chapters/consistency/paxos
+    - chapters/fault_tolerance/checkpointing
+    - chapters/fault_tolerance/failover
+    - chapters/transactions/two_phase_commit
+    - chapters/caching/coherence
+    - chapters/caching/distribution

@@ -7,13 +7,16 @@ from zlib import crc32
 
 import pytest
 
+from book.course import course_of
+from book.edition import Edition, find_page
 from distlib import __version__
 from tests.repository import ROOT
 from tools import teach
 from tools._teach import autograder
 from tools._teach.calculations import CALCULATIONS
-from tools._teach.questions import SITUATIONS, questions
+from tools._teach.questions import SITUATIONS, kinds, questions
 from tools._teach.reasoning import REASONING
+from tools._teach.topics import TOPICS, sheets
 from tools._teach.traces import TRACES
 
 FUNCTIONS = {"exp": math.exp, "sqrt": math.sqrt, "Φ": NormalDist().cdf}
@@ -70,7 +73,8 @@ def test_a_scheme_allows_the_error_that_its_question_allows(chapter):
 def test_every_question_shows_marks_that_its_scheme_and_the_sheets_total_agree_with(chapter, tmp_path, monkeypatch):
     monkeypatch.setattr(teach, "question_sheet", lambda *_: "Ten servers")
     monkeypatch.setattr(teach, "answer_key", lambda *_: "Ten servers")
-    teach._write_sheets(ROOT / f"chapters/{chapter}.ipynb", 7, tmp_path)
+    topics = [topic for topic in TOPICS if topic.sheet == chapter]
+    teach._write_sheets(find_page(f"chapters/{chapter}"), topics, 7, tmp_path)
     sheet, key = ((tmp_path / kind / f"{chapter}.md").read_text("utf-8") for kind in ("questions", "answers"))
     (total, *asked), (_, *answered) = (re.split(r"(?m)^\*\*\d\.\*\*", page) for page in (sheet, key))
     assert all(f"Version {__version__}." in page for page in (sheet, key))
@@ -81,14 +85,11 @@ def test_every_question_shows_marks_that_its_scheme_and_the_sheets_total_agree_w
         assert sum(map(int, parts)) == int(worth)
 
 
-def test_every_week_has_a_generated_sheet_on_one_of_its_lectures():
-    rows = re.findall(r"(?m)^\| (\d+) \|(.*\.ipynb.*)\|(.*)\|$", GUIDE)
-    assert [int(week) for week, _, _ in rows] == [*range(1, 13)]
-    for _, lectures, homework in rows:
-        sheets = re.findall(r"`(.*?)`", homework)
-        assert sheets
-        assert {*sheets} <= {*CHAPTERS}
-        assert all(f"`{sheet.rpartition('/')[2]}.ipynb`" in lectures for sheet in sheets)
+def test_the_whole_books_sheets_have_every_kind_of_question_in_its_place():
+    homework = sheets(course_of(Edition()))
+    assert {page: [(topic.sheet, topic.place) for topic in topics] for page, topics in homework.items()} == {
+        f"chapters/{chapter}": [(chapter, place) for place in range(len(kinds(chapter)))] for chapter in CHAPTERS
+    }
 
 
 def test_the_weights_in_the_grading_table_add_up():

@@ -5,19 +5,23 @@ import re
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from zipfile import ZipFile
+from zlib import crc32
 
 import pytest
 from bs4 import BeautifulSoup
 
-from tests.repository import ROOT
+from book.course import course_of, twelve_weeks
+from book.edition import Edition
+from tests.courses import course_file
 from tools import teach
 from tools._teach.exams import exams
 from tools._teach.folder import update
 from tools._teach.printing import as_page, print_pages
 from tools._teach.questions import questions
+from tools._teach.topics import TOPICS
 
-GUIDE = (ROOT / "book/teaching.md").read_text("utf-8")
-MIDTERM, FINAL = exams(7, 12)
+COURSE = twelve_weeks(Edition())
+MIDTERM, FINAL = exams(7, COURSE)
 
 
 def page_of(markdown):
@@ -28,7 +32,7 @@ def numbers(element):
     return [int(number) for number in re.findall(r"\d+", element.get_text(" "))]
 
 
-@pytest.mark.parametrize("exam", [MIDTERM, FINAL, exams(7, 10)[1]], ids=["midterm", "final", "ten weeks"])
+@pytest.mark.parametrize("exam", [MIDTERM, FINAL, exams(7, COURSE.until(6))[1]], ids=["midterm", "final", "six weeks"])
 def test_a_papers_marks_and_minutes_add_up_and_match_its_key(exam):
     paper, key = page_of(exam.paper()), page_of(exam.key())
     assert paper.select("h2") == key.select("h2")
@@ -44,29 +48,26 @@ def test_a_papers_marks_and_minutes_add_up_and_match_its_key(exam):
 
 
 @pytest.mark.parametrize(("exam", "weeks"), [(MIDTERM, 6), (FINAL, 12)], ids=["midterm", "final"])
-def test_an_exam_asks_about_the_homework_of_every_week_as_the_guide_says(exam, weeks):
-    homework = dict(re.findall(r"(?m)^\| (\d+) \|.*\.ipynb.*\|(.*)\|$", GUIDE))
-    assert {topic.week for topic in exam.topics} == {*range(1, weeks + 1)}
-    assert all(f"`{topic.chapter}`" in homework[str(topic.week)] for topic in exam.topics)
-    totals = re.search(r"\*\*(\d+ questions.*)\.\*\*", exam.paper())[1]
-    assert re.search(rf"(?m)^\| {exam.name} exam .*{totals}", GUIDE)
+def test_an_exam_asks_about_every_week(exam, weeks):
+    assert {COURSE.week_of(topic.page) for topic in exam.topics} == {*range(1, weeks + 1)}
 
 
-def test_every_homework_sheet_of_the_course_is_examined():
-    sheets = re.findall(r"`([\w/]+)`", "".join(re.findall(r"(?m)^\| \d+ \|.*\.ipynb.*\|(.*)\|$", GUIDE)))
-    assert {*sheets} == {topic.chapter for topic in (*MIDTERM.topics, *FINAL.topics)}
+@pytest.mark.parametrize(("weeks", "checksum"), [(12, 714120052), (10, 977961295)])
+def test_a_seed_gives_the_papers_and_keys_that_it_gave_in_the_last_release(weeks, checksum):
+    text = "".join(exam.paper() + exam.key() for exam in exams(7, course_of(Edition()).until(weeks)))
+    assert crc32(re.sub(r"version [\d.]+", "", text).encode()) == checksum
 
 
 def test_the_seed_fixes_the_papers():
-    assert exams(7, 12) == [MIDTERM, FINAL]
-    assert exams(8, 12)[1].paper() != FINAL.paper()
+    assert exams(7, COURSE) == [MIDTERM, FINAL]
+    assert exams(8, COURSE)[1].paper() != FINAL.paper()
 
 
 def test_no_question_repeats_the_homework_or_the_other_exam():
     for seed in range(20):  # The question on availability has only 19 forms.
         asked = [
-            (topic.chapter, question.text)
-            for exam in exams(seed, 10)
+            (topic.sheet, question.text)
+            for exam in exams(seed, COURSE.until(10))
             for topic, question in zip(exam.topics, exam.questions, strict=True)
         ]
         assert len({*asked}) == len(asked)
@@ -111,7 +112,7 @@ def run(monkeypatch):
 
     write_sheets = teach._write_sheets
     monkeypatch.setattr(
-        teach, "_write_sheets", lambda path, *rest: path.stem == "background" and write_sheets(path, *rest)
+        teach, "_write_sheets", lambda page, *rest: page.path.stem == "background" and write_sheets(page, *rest)
     )
     monkeypatch.setattr(teach, "pack", pack)
     monkeypatch.setattr(teach, "print_pages", lambda folder: False)
@@ -161,9 +162,26 @@ def test_a_rerun_restores_the_key_of_a_ten_week_final_and_never_lengthens_it(run
     assert "For a new final, choose another --folder" in capsys.readouterr().out
 
 
+def test_a_change_of_edition_replaces_no_exam(run, tmp_path, capsys):
+    folder = tmp_path / "course"
+    run(folder, "--toc", str(course_file(tmp_path, "background", "consistency/voting", "consistency/consensus")))
+    before = exam_files(folder)
+    run(folder)
+    assert exam_files(folder).items() >= before.items()
+    assert "For a new final, choose another --folder" in capsys.readouterr().out
+
+
+def test_a_course_that_is_too_short_for_a_paper_gets_its_homework_and_the_remedy(run, tmp_path, capsys, monkeypatch):
+    monkeypatch.setenv("TOC", str(course_file(tmp_path, "background", "tools")))
+    assert run(tmp_path / "course")
+    assert not (tmp_path / "course/exams").exists()
+    said = capsys.readouterr().out
+    assert re.search("no midterm.*`midterm_after_week`.*\n.*no final.*Add chapters.*consistency/timestamps", said)
+
+
 def test_the_exams_of_an_earlier_release_stay_as_they_are(run, tmp_path, monkeypatch):
     with monkeypatch.context() as earlier:
-        earlier.setattr("tools._teach.exams.FINAL", [topic for topic in FINAL.topics if topic.title != "Failover"])
+        earlier.setattr("tools._teach.topics.TOPICS", [topic for topic in TOPICS if topic.title != "Failover"])
         earlier.setattr(teach, "print_pages", lambda folder: (folder / "final.pdf").write_bytes(b"%PDF"))
         run(tmp_path)
     before = exam_files(tmp_path)

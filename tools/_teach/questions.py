@@ -24,13 +24,14 @@ def questions(chapter: str, seed: int) -> Iterator[Question]:
     stream = "file_systems/gossip" if chapter == "consistency/consistency_models" else chapter
     chance = Random(f"{stream} {seed}")
     if stream != chapter:
-        for kind in _kinds(stream):
+        for kind in kinds(stream):
             kind.draw(chance)
-    for kind in _kinds(chapter):
+    for kind in kinds(chapter):
         yield Question(*kind.draw(chance), kind.scheme)
 
 
-def _kinds(chapter: str) -> list[Kind]:
+def kinds(chapter: str) -> list[Kind]:
+    """Return the kinds of question on a chapter's sheet. Each is listed in `topics.py`, by its place."""
     # Add new kinds at the end, so that a seed keeps its earlier questions.
     return calculations(chapter) + [group[chapter] for group in (SITUATIONS, REASONING, TRACES) if chapter in group]
 
