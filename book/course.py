@@ -76,7 +76,7 @@ class Course:
         return replace(self, weeks=weeks, midterm_after=midterm_after)
 
     def needs(self, page: Page) -> tuple[int, list[Page]]:
-        """Return the week after which a page can be read, and its direct prerequisites that the course doesn't teach."""
+        """Return the week after which a page can be read, and its direct prerequisites that no week has."""
         direct = self.edition.prerequisites(page)
         reached = list(direct)
         for needed in reached:  # The list grows, until it has the indirect prerequisites too.
