@@ -44,6 +44,7 @@ parts:
   - caption: "Week 9: Failures and shards"
     chapters:
       - file: chapters/fault_tolerance/failover
+      - file: chapters/fault_tolerance/failure_detection
       - file: chapters/file_systems/sharding
         title: Sharding
   - caption: "Week 10: Transactions"
@@ -130,6 +131,7 @@ meta:
     - chapters/consistency/paxos
     - chapters/fault_tolerance/checkpointing
     - chapters/fault_tolerance/failover
+    - chapters/fault_tolerance/failure_detection
     - chapters/transactions/two_phase_commit
     - chapters/caching/coherence
     - chapters/caching/distribution

@@ -36,11 +36,13 @@ def test_the_twelve_weeks_lack_no_prerequisite_and_each_of_their_chapters_has_a_
     assert re.findall(r"(\w+)\.ipynb", lectures) == [posixpath.basename(chapter) for chapter in CORE]
 
 
+@pytest.mark.style
 def test_the_core_is_about_half_of_the_book():
     core = sum(map(words_in, COURSE.chapters))
     assert 0.45 < core / (core + sum(words_in(page) for page in COURSE.electives() if not page.is_lab)) < 0.55
 
 
+@pytest.mark.style
 @pytest.mark.parametrize("chapter", CORE)
 def test_a_core_chapter_links_back_only_to_chapters_that_the_course_has_covered(chapter):
     paragraphs = main_line(COURSE.edition.find(CHAPTERS + chapter))
