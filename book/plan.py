@@ -55,9 +55,10 @@ class Plan:
 
     def electives(self) -> Iterator[Row]:
         """Yield each elective, the week after which it can be read, and the other electives that it needs."""
-        for page in sorted(self.course.electives(), key=lambda page: self.course.needs(page)[0]):
+        electives = {page.name: page for page in self.course.electives()}  # with their titles from the sidebar
+        for page in sorted(electives.values(), key=lambda page: self.course.needs(page)[0]):
             week, others = self.course.needs(page)
-            yield self._link(page), week or NOTHING, self._links(others)
+            yield self._link(page), week or NOTHING, self._links(electives.get(other.name, other) for other in others)
 
     def topics(self) -> Iterator[Row]:
         """Yield each topic, and the chapters of other topics that it builds on."""

@@ -113,7 +113,7 @@ meta:
       task: a protocol of their own
       page: book/your_own
       until: Modelling timers
-    - with: chapters/fault_tolerance/failover
+    - with: chapters/transactions/snapshot_isolation # The week of failover has enough reading already.
       task: the lab on PostgreSQL failover
       page: chapters/fault_tolerance/lab_postgres
     - with: chapters/caching/distribution
