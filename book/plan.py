@@ -97,6 +97,7 @@ def with_plan(text: str, edition: Edition, root: Path = ROOT, said: dict[str, st
     plan = Plan(course if course.weeks else twelve_weeks(edition), root, said or {})
 
     def rows(found: re.Match[str]) -> str:
-        return "".join(f"| {' | '.join(map(str, row))} |\n" for row in getattr(plan, found[1])())
+        derived = [*getattr(plan, found[1])()] or [(NOTHING,)]
+        return "".join(f"| {' | '.join(map(str, row))} |\n" for row in derived)
 
     return PLACEHOLDER.sub(rows, text)
