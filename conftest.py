@@ -5,6 +5,7 @@ from __future__ import annotations
 import atexit
 import gc
 import os
+import re
 import runpy
 import signal
 import sys
@@ -52,6 +53,9 @@ class NotebookCell(IPyNbCell):
 
     def compare_outputs(self, new: Outputs, old: Outputs) -> bool:
         """Return whether the outputs match. If they don't, nbval shows `comparison_traceback` in its report."""
+        # IPython hides a result after a semicolon only if the cell is in its history, which nbval's cells aren't.
+        if re.search(r"(?m)^[^#\n]*; *(#.*)?\Z", self.cell.source.rstrip()):
+            new, old = ([each for each in side if each["output_type"] != "execute_result"] for side in (new, old))
         self.difference = difference(self._compared_part(old), self._compared_part(new))
         self.comparison_traceback = [self.difference]
         return not self.difference

@@ -131,3 +131,9 @@ def test_a_failed_search_is_named_by_its_claims_words(tmp_path):
     write_notebook(tmp_path / "a.ipynb", imports, f'claim("one holder", checked={search})')
     (line,) = re.findall(r"(?m)^Broken claim: one holder: .*\(a.ipynb, cell 1", check_notebooks(tmp_path))
     assert "never" in line
+
+
+@pytest.mark.slow
+def test_a_final_semicolon_hides_a_result_as_it_does_in_jupyter(tmp_path):
+    write_notebook(tmp_path / "a.ipynb", "object();", "object();  # hidden\n", "object()  # shown;")
+    assert "a.ipynb ..F" in check_notebooks(tmp_path)
