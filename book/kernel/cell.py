@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import ast
+import json
 import os
 import sys
 from collections.abc import Container, Mapping, Sequence
@@ -17,7 +18,7 @@ from typing import Any
 from book import cells as sandbox
 from book.kernel.edits import books_code, changed_in
 from book.kernel.history import History, RestartError
-from distlib import _hooks, _listing, explore
+from distlib import _hooks, _listing, claims, explore
 from distlib._answer.check import Check
 from distlib._answer.notebook import explaining
 from distlib._answer.time_limit import OutOfTime
@@ -26,6 +27,7 @@ from distlib.figures.figure import Shown, taken
 from distlib.figures.interactive import Interactive
 
 IPython: Any = import_module("IPython")  # It has no type annotations.
+CHAPTERS = Path(__file__).parents[2] / "chapters"
 TRANSLATIONS = Path(__file__).parents[2] / "build" / "zh" / "said"
 REPORT = "application/vnd.book.report+json"
 PROGRESS = "application/vnd.book.progress+json"
@@ -59,6 +61,9 @@ def prepare(page: str, language: str) -> None:
     """Set up a new kernel, and import the slow libraries while the reader is still typing."""
     shell = IPython.get_ipython()
     shell.extension_manager.load_extension("distlib.claims")
+    with suppress(FileNotFoundError):  # Not every page is a notebook.
+        for cell in json.loads((CHAPTERS / f"{page}.ipynb").read_bytes())["cells"]:
+            claims.disagreements |= cell["metadata"].get("disagrees", {})
     _hooks.PORTABLE_FIGURE.install(lambda html, _: html)  # The page would remove the script that unpacks a drawing.
     for module in ("scipy.stats", "distlib.figures.plot"):
         import_module(module)
