@@ -12,6 +12,7 @@ from tests.compiling import with_source
 from tests.repository import NOTEBOOKS, read, source_of
 
 LONGEST_SOLUTION_LINES = 28
+QUICK = ("voting",)
 
 
 def exercises():
@@ -23,14 +24,8 @@ def exercises():
                 end = next(n for n in range(place, len(cells)) if "<summary>Solution" in source_of(cells[n]))
                 *above, answer = (source_of(cell) for cell in cells[:end] if cell["cell_type"] == "code")
                 solution = "\n".join(re.findall(r"(?s)```python\n(.*?)```", source_of(cells[end])))
-                yield pytest.param(start, above, answer, solution, id=f"{path.parent.name}/{path.stem}")
-
-
-def prepared(above, answer, solution):
-    """Run the statements of the notebook that the reader's cell and the solution need, and return their names."""
-    names = {"__name__": __name__}
-    exec(with_source(code_of(needs(above, f"{answer}\n{solution}"))), names)
-    return names
+                marks = [] if path.stem in QUICK else [pytest.mark.slow]
+                yield pytest.param(start, above, answer, solution, id=f"{path.parent.name}/{path.stem}", marks=marks)
 
 
 def settings_of(control):
@@ -68,8 +63,9 @@ class TestExercise:
         assert names & {"stats", "optimize"}
         assert not names & {"dials", "plot", "table", "claim"}
 
-    def test_the_solution_is_accepted_and_draws_one_picture(self, start, above, answer, solution, pictures, capsys):
-        names = prepared(above, answer, solution)
+    def test_the_solution_is_accepted_and_draws_at_each_setting(self, start, above, answer, solution, pictures, capsys):
+        names = {"__name__": __name__}
+        exec(with_source(code_of(needs(above, f"{answer}\n{solution}"))), names)
         capsys.readouterr()
         exec(answer, names)
         assert "Not answered yet" in capsys.readouterr().out
@@ -81,10 +77,6 @@ class TestExercise:
         assert any(each.get_xlabel() for each in axes)
         assert any(each.get_ylabel() for each in axes)
 
-    @pytest.mark.slow
-    def test_the_solution_draws_at_both_ends_of_each_slider(self, start, above, answer, solution, pictures):
-        names = prepared(above, answer, solution)
-        exec(with_source(solution), names)
         # `interact` swallows exceptions, so we call its function ourselves.
         widgets = [getattr(value, "widget", None) for value in names.values()]
         (widget,) = (each for each in widgets if isinstance(each, ipywidgets.interactive))
