@@ -8,6 +8,7 @@ from bs4 import BeautifulSoup
 from markdown_it import MarkdownIt
 from nbformat.v4 import new_code_cell, new_notebook, new_output
 
+from book.edition import Edition
 from tools import translate
 from tools.translation import build, marks
 from tools.translation.catalogue import Entry, write
@@ -20,13 +21,14 @@ WAITS = Entry("It waits 5 ms.", "它等 5 ms。")
 def built(tmp_path, monkeypatch):
     """A function that writes an English page and its catalogue, and returns the Chinese source."""
     monkeypatch.setattr(translate, "ROOT", tmp_path)
+    monkeypatch.setattr(build, "ROOT", tmp_path)
     monkeypatch.setattr(translate, "CATALOGUES", tmp_path / "zh")
     monkeypatch.setattr(build, "SOURCES", tmp_path / "sources")
 
     def source(name, english, *entries):
         (tmp_path / name).write_text(english, "utf-8")
         write(translate.path_of(name), entries)
-        build.write_page(name, {})
+        build.write_page(name, Edition(), {}, {})
         assert json.loads(build.said_in(name).read_text("utf-8"))["is_offered"]
         return (tmp_path / "sources" / name).read_text("utf-8")
 
