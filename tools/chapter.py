@@ -20,7 +20,7 @@ lost heading, the command asks you to name the target:
 
     python -m tools.chapter consistency/voting --redirect recap=summary --redirect flp=chapters/trends#limits
 
-A preview passes `--draft`, which skips that comparison, and reuses the last run's outputs if only the prose has changed.
+A preview passes `--draft`, which skips that comparison, and runs the cells only if the code has changed.
 """
 
 from __future__ import annotations

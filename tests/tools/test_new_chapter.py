@@ -9,7 +9,8 @@ import pytest
 
 from book.edition import find_page
 from tests.repository import ROOT
-from tools.new_chapter import start
+from tools import chapter
+from tools.new_chapter import TEMPLATE, start
 
 
 def test_a_new_chapter_has_its_own_title_and_the_facts_that_the_form_edits(tmp_path):
@@ -39,11 +40,13 @@ def test_a_name_that_the_book_cannot_use_is_refused(tmp_path, name):
     assert [*tmp_path.iterdir()] == []
 
 
+def test_the_template_runs_and_its_stored_outputs_are_current():
+    assert chapter.main(["--check", str(TEMPLATE)]) == 0
+
+
+@pytest.mark.slow
 def test_the_template_passes_its_tests_in_our_house_style(tmp_path, monkeypatch):
-    for name in ("book", "chapters", "distlib", "game", "tests", "tools", "translations"):
-        shutil.copytree(ROOT / name, tmp_path / name)
-    for name in ("_config.yml", "_toc.yml", "conftest.py", "make.py", "pyproject.toml"):
-        shutil.copy(ROOT / name, tmp_path)
+    shutil.copytree(ROOT, tmp_path, ignore=shutil.ignore_patterns(".*", "build", "workbook"), dirs_exist_ok=True)
     start("from_the_template", tmp_path)
     monkeypatch.setenv("HOUSE_STYLE", "required")
     monkeypatch.setenv("PYTHONPATH", str(tmp_path))
