@@ -17,6 +17,7 @@ ASIDES = {
     ("consistency/consistency_models", "consistency/crdts"),
     ("caching/coherence", "transactions/log_based"),
     ("fault_tolerance/failover", "fault_tolerance/recovery_points"),
+    ("fault_tolerance/failure_detection", "file_systems/gossip"),
 }
 """Links back to an elective whose sentence explains all that it borrows."""
 COURSE = twelve_weeks(Edition())
