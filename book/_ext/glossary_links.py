@@ -66,7 +66,7 @@ def divide_by_letter(app: Sphinx, doctree: nodes.document) -> None:
 
 def rewrite_glossary(app: Sphinx, environment: BuildEnvironment) -> list[str]:
     """Have the glossary written in every build, because an edit to any chapter can move a definition."""
-    return [GLOSSARY]
+    return [GLOSSARY] if GLOSSARY in environment.found_docs else []
 
 
 def _anchor(names: list[str], passages: list[Passage[str]]) -> str | None:
