@@ -67,6 +67,13 @@ def remove_omitted_pages(app: Sphinx) -> None:
         if name not in edition:
             for path in (f"{name}.html", f"_sources/{name}.ipynb", f"_sources/{name}.md"):
                 (site / path).unlink(missing_ok=True)
+    redirect = site / "index.html"  # It is written only if it is missing.
+    if (
+        "index" not in edition
+        and redirect.exists()
+        and f"{edition.cover.name}.html" not in redirect.read_text(encoding="utf-8")
+    ):
+        redirect.unlink()
 
 
 def setup(app: Sphinx) -> dict[str, Any]:

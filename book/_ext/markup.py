@@ -25,7 +25,7 @@ REPLACEMENTS = {
     # Everything on a page belongs to a landmark, and the theme leaves the logo outside the sidebar's navigation.
     r'(<div class="sidebar-primary-item")(>\s*<a class="navbar-brand)': r'\1 role="banner"\2',
     # The sidebar sets a chapter's number apart, as a heading does.
-    r'(<li class="toctree-l1[^>]*><a [^>]*>)(\d+ )': r'\1<span class="section-number">\2</span>',
+    r'(<li class="toctree-l[12][^>]*><a [^>]*>)(\d+ )': r'\1<span class="section-number">\2</span>',
 }
 CHINESE_TEXT = re.compile(
     r"<(script|style|svg|title|dt|span(?= lang=))\b.*?</\1>|(?P<chinese>[\u3400-\u9fff]+)(?![^<]*>)", re.DOTALL
