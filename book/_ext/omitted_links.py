@@ -10,7 +10,7 @@ from __future__ import annotations
 import json
 import posixpath
 import re
-from html import escape
+from html import escape, unescape
 from typing import Any
 from urllib.parse import unquote
 
@@ -60,13 +60,15 @@ def relinked(html: str, page: str, edition: Edition, language: str) -> str:
 
     def replaced(link: re.Match[str]) -> str:
         name = posixpath.normpath(posixpath.join(posixpath.dirname(page), unquote(link["page"])))
-        if not edition.omits(name):
+        if name in edition or (target := edition.find(name)) is None:
             return link[0]
         attributes = f"{link['before']}{link['after']}".strip()
         if address := edition.address_elsewhere(name, link["anchor"] or "", language):
             attributes = attributes.replace("reference internal", "reference external")
             return f'<a {attributes} href="{escape(address)}">{link["words"]}</a>'
-        return f"<span {attributes.replace('reference internal', 'omitted')}>{link['words']}</span>"
+        words = unescape(re.sub("<[^>]*>", "", link["words"]))
+        tag = "cite" if words and target.title.startswith(words) else "span"  # Italics show that it is a title.
+        return f"<{tag} {attributes.replace('reference internal', 'omitted')}>{link['words']}</{tag}>"
 
     return LINK.sub(replaced, html)
 

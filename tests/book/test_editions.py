@@ -86,6 +86,11 @@ def test_a_link_to_an_omitted_page_becomes_its_words(tmp_path):
     assert relinked(FROM_RAFT, RAFT, edition, "en") == '<span class="omitted"><em>quorums</em></span>'
 
 
+def test_the_name_of_an_omitted_chapter_is_set_as_a_title(tmp_path):
+    link = FROM_RAFT.replace("<em>quorums</em>", "Voting")
+    assert relinked(link, RAFT, Edition(written(tmp_path, [RAFT])), "en") == '<cite class="omitted">Voting</cite>'
+
+
 @pytest.mark.parametrize(("language", "folder"), [("en", ""), ("zh_CN", "zh/")])
 def test_a_link_to_an_omitted_page_leads_to_the_full_edition_in_the_same_language(tmp_path, language, folder):
     edition = Edition(written(tmp_path, [RAFT], meta={"full_edition": f"{FULL_EDITION}book/index.html"}))
