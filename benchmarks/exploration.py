@@ -28,8 +28,7 @@ from statistics import median
 from typing import NamedTuple
 
 sys.path.insert(0, str(Path(__file__).parents[1]))
-from distlib.consistency import consensus
-from distlib.consistency.consensus import paxos
+from distlib.consistency import consensus, paxos
 from distlib.runtimes.explorer.exploration import explore
 from tests.runtimes.explorer.specifications import consistent, two_phase
 

@@ -4,7 +4,7 @@ import pytest
 
 from distlib import Link, Network, Partition, explore, simulate
 from distlib.analysis.mutants import useless
-from distlib.consistency.consensus import Acceptor, Proposer, one_value
+from distlib.consistency.paxos import Acceptor, Proposer, one_value
 from distlib.exercise import exercises_of
 from distlib.mathematics.latency import Constant
 from distlib.node import Map

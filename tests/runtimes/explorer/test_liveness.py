@@ -8,7 +8,7 @@ import pytest
 
 from distlib import explore, leave_out, spacetime
 from distlib.consistency.consensus import LEADER, servers
-from distlib.consistency.consensus.paxos import Acceptor, Proposer
+from distlib.consistency.paxos.protocol import Acceptor, Proposer
 from distlib.node import CancelTimer, Choose, Node, Save, Send, SetTimer
 from distlib.runtimes.explorer.exploration import Limit, Verdict
 from distlib.runtimes.trace import Kind

@@ -12,8 +12,7 @@ import pytest
 
 from distlib import explore
 from distlib.client import Answer, Client
-from distlib.consistency import consensus
-from distlib.consistency.consensus import paxos
+from distlib.consistency import consensus, paxos
 from distlib.node import Node, Save, Send, SetTimer
 from distlib.runtimes.choices import choices_of
 from distlib.runtimes.explorer._renaming import AsymmetryError
