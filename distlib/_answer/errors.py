@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import linecache
-import re
 from collections.abc import Iterable
 from functools import partial
 from traceback import extract_tb, walk_tb
@@ -15,11 +14,12 @@ from distlib._answer.interrupted import rejected_return, run_so_far
 from distlib._answer.sentences import repetition
 from distlib._answer.teller import SO_FAR, Teller
 from distlib._answer.time_limit import OutOfTime
+from distlib.runtimes._library import in_library
 from distlib.runtimes._mistakes import _explained
 from distlib.runtimes.explorer.verdict import _failure
 from distlib.runtimes.trace import _failing
 
-PROTOCOLS = re.compile(r"distlib\.(caching|client|computing|consistency|fault_tolerance|file_systems|transactions)")
+PROTOCOLS = "caching", "client", "computing", "consistency", "fault_tolerance", "file_systems", "transactions"
 
 
 def of_loop(teller: Teller, error: OutOfTime) -> Answer | None:
@@ -69,9 +69,9 @@ def _last_line(teller: Teller, frames: Iterable[tuple[FrameType, int]]) -> tuple
     """Return the innermost function of a protocol or a cell, and its line, unless it is waiting for a runtime."""
     for frame, number in reversed([*frames]):
         module, code = frame.f_globals.get("__name__", ""), frame.f_code
-        if module.startswith(("distlib.runtimes.explorer", "distlib.runtimes.simulator", "distlib.analysis")):
+        if in_library(module, "runtimes.explorer", "runtimes.simulator", "analysis"):
             break
-        if (frame.f_globals is teller.names or PROTOCOLS.match(module)) and code.co_name != "<module>":
+        if (frame.f_globals is teller.names or in_library(module, *PROTOCOLS)) and code.co_name != "<module>":
             prefix = f"Line {number}: " if code.co_filename in teller.edited.values() else ""
             line = linecache.getline(code.co_filename, number or code.co_firstlineno).strip()
             return code.co_qualname.partition("<")[0].rstrip("."), prefix + line

@@ -11,6 +11,7 @@ from types import FrameType
 from typing import Any
 
 from distlib.node import Node, Send
+from distlib.runtimes._library import in_library
 from distlib.runtimes.explorer._reachability import furthest
 from distlib.runtimes.explorer.breadth_first import Search
 from distlib.runtimes.manual_run import Play
@@ -44,7 +45,7 @@ def rejected_return(error: BaseException, call: Callable[[], object]) -> list[tu
 
     def record(frame: FrameType, event: str, value: Any) -> None:
         nonlocal culprit
-        if event != "return" or frame.f_globals["__name__"].startswith("distlib.runtimes"):
+        if event != "return" or in_library(frame.f_globals["__name__"], "runtimes"):
             return
         match value:
             case _ if steps:
@@ -70,7 +71,7 @@ def rejected_return(error: BaseException, call: Callable[[], object]) -> list[tu
 def _test_for_rejected_effect(error: BaseException) -> Callable[[Any], bool]:
     """Return a test for the effect that a runtime was carrying out when it raised an error."""
     for frame, _ in reversed([*walk_tb(error.__traceback__)]):
-        match frame.f_locals if frame.f_globals["__name__"].startswith("distlib.runtimes") else {}:
+        match frame.f_locals if in_library(frame.f_globals["__name__"], "runtimes") else {}:
             case {"effect": rejected}:
                 return lambda effect: effect == rejected
             case {"target": target}:

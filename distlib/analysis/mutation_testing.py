@@ -27,6 +27,7 @@ from distlib.analysis.mutants import LEFT_OUT, USELESS, _converted, _Mutant, alt
 from distlib.byzantine import Byzantine
 from distlib.node import AnyNode, Effect, World, handler_of
 from distlib.runtimes._claims import around, read_claims
+from distlib.runtimes._library import in_library
 from distlib.runtimes.explorer._limits import Limit
 from distlib.runtimes.explorer._reachability import _diagnoses
 from distlib.runtimes.explorer.breadth_first import Bounds, Search
@@ -384,7 +385,7 @@ def _is_own_fault(error: Exception) -> bool:
     source = next(name for name in reversed(modules) if name.partition(".")[0] not in sys.stdlib_module_names)
     # A runtime raises these two to report a node or a claim that breaks its contract, as a mutant may well do.
     is_reported = isinstance(error, TypeError | ValueError) and source == modules[-1]
-    return source.startswith("distlib.analysis") or (source.startswith("distlib.runtimes") and not is_reported)
+    return in_library(source, "analysis") or (in_library(source, "runtimes") and not is_reported)
 
 
 def _is_noticed(found: Exploration | None) -> bool | None:

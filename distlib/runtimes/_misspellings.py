@@ -5,6 +5,7 @@ from __future__ import annotations
 from difflib import get_close_matches
 
 from distlib.node import Message, Node, handler_of
+from distlib.runtimes._library import in_library
 from distlib.runtimes._values_only.bytecode import function_in
 from distlib.runtimes._values_only.reach import Reach
 from distlib.runtimes._values_only.refusals import Site, site_of
@@ -14,7 +15,7 @@ def refuse_misspellings(reach: Reach) -> None:
     """Add a refusal for each new member of a node's class that nothing mentions, and has nearly an inherited name."""
     for kind in (each for each in reach.classes if issubclass(each, Node)):
         for place, owner in enumerate(kind.__mro__):
-            if owner.__module__.startswith("distlib.") or owner in Node.__mro__:
+            if in_library(owner.__module__) or owner in Node.__mro__:
                 continue
             inherited = {name for base in kind.__mro__[place + 1 :] for name in vars(base)}
             for name in sorted(vars(owner).keys() - inherited - reach.mentions.keys()):

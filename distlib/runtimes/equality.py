@@ -17,6 +17,7 @@ from typing import Any, TypeAlias
 
 from distlib.node import Map, Node
 from distlib.runtimes._copying import attributes
+from distlib.runtimes._library import in_library
 
 Comparison: TypeAlias = Callable[[Any, Any], bool]
 
@@ -91,7 +92,7 @@ def _is_standard(kind: type) -> bool:
 def _has_only_fields(kind: Any) -> bool:
     """Return whether a dataclass is the library's, or has no constructor that could set further attributes."""
     is_generated = kind.__dataclass_params__.init and kind.__init__.__code__.co_qualname.startswith("__create_fn__")
-    return kind.__module__.startswith("distlib.") or (is_generated and not hasattr(kind, "__post_init__"))
+    return in_library(kind.__module__) or (is_generated and not hasattr(kind, "__post_init__"))
 
 
 def _same_attributes(one: Any, other: Any) -> bool:

@@ -11,6 +11,7 @@ from types import TracebackType
 from typing import Any, Literal, NoReturn, TypeAlias, get_args
 
 from distlib.node import Effect, Effects, Node, World, _is_value, require_value
+from distlib.runtimes._library import MACHINERY, in_library
 
 Network: TypeAlias = Literal["set", "multiset", "fifo"]
 """The network models that the `messages` argument can name."""
@@ -72,8 +73,7 @@ def from_the_reader_on(error: Exception) -> Exception:
     """Remove the library's leading frames from an error's traceback, so that it begins in the user's code."""
     _explain_missing_part(error)
     frames: TracebackType | None = error.__traceback__
-    machinery = "distlib.runtimes", "distlib.analysis", "distlib.node"
-    while frames and frames.tb_frame.f_globals.get("__name__", "").startswith(machinery):
+    while frames and in_library(frames.tb_frame.f_globals.get("__name__"), *MACHINERY):
         frames = frames.tb_next
     return error.with_traceback(frames or error.__traceback__)
 
