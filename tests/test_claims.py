@@ -303,7 +303,7 @@ def test_a_result_that_a_warning_makes_false_is_refused(outcome, bound):
     found = explore(tpc.banks(1), always=VACUOUS, within=bound)
     shown = outcome(checked=found)
     assert shown[0] == "✗"
-    assert found.in_vain[0] in shown
+    assert found.warnings[0] in shown
     with pytest.raises(AssertionError, match="Absent"):
         found.require_holds()
 

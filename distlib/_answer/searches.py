@@ -51,7 +51,7 @@ def of_search(teller: Teller, search: Any, function: Callable[..., Any], asked: 
         )
         answer = teller.opening(name, run, f'"{name}" never happens.')
         return teller.show(answer, _failing(run, "the goal is never reached"), asked, caption)
-    warnings = search._warnings if isinstance(search, Findings) else search.in_vain
+    warnings = search._warnings if isinstance(search, Findings) else search.warnings
     return Answer("?", ["The search proves nothing.", warnings[0]]) if warnings else Answer("✗", [finding])
 
 

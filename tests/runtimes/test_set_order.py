@@ -67,8 +67,8 @@ def test_a_verdict_is_no_proof_if_a_crash_can_cut_an_unordered_broadcast_short(b
     nodes = cluster(BROADCASTS[broadcast])
     found = explore(nodes, crashes={"sender": 1})
     assert not found
-    assert "Sender.on_start returns its effects in the order of a set" in found.in_vain[0]
-    assert "`sorted(…)`" in found.in_vain[0]
+    assert "Sender.on_start returns its effects in the order of a set" in found.warnings[0]
+    assert "`sorted(…)`" in found.warnings[0]
     assert explore(nodes, crashes={"ann": 1}, messages="fifo")
     assert explore(nodes, crashes={"sender": 1}, crash_between_effects=False)
 

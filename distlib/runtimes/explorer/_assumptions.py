@@ -113,7 +113,7 @@ def misread_messages(search: Search, undecided: Mapping[str, Mapping[str, Predic
     space = search.space
     for kind, named in undecided.items():
         for name, claim in named.items():
-            if name in space.looks._message_readers:
+            if name in space.read_log._message_readers:
                 names, sample = space.names, search.states[:: len(search.states) // MOST_STATES + 1]
                 sent = tuple((names[source], names[target], message) for source, target, message in space.messages)
                 worlds = (View(space, state) for state in sample)
@@ -184,7 +184,7 @@ def search_with_slow_disks(search: Search) -> Search:
     A run in which such a save finishes is equivalent to one in which the step was atomic, so no node needs to resume.
     """
     space = search.space
-    always = {name: claim for name, claim in search.unbroken().items() if name in space.looks._disk_readers}
+    always = {name: claim for name, claim in search.unbroken().items() if name in space.read_log._disk_readers}
     slow = Search(
         Space(space.initial_nodes, replace(space.rules, _stalls="after sending")),
         {"always": always, "sometimes": {}, "eventually_possible": {}},

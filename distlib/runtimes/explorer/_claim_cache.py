@@ -43,7 +43,7 @@ class Claim:
 
     def ask(self, world: World) -> bool:
         """Evaluate the predicate, and check that its result is a boolean."""
-        self._space.looks.asking = self._name or self._kind
+        self._space.read_log.current_claim = self._name or self._kind
         answer = self._predicate(world)
         if answer is True or answer is False:
             return answer
@@ -89,7 +89,7 @@ class CachedClaim(Claim):
 
     def _evaluate(self, state: int, key: Hashable) -> bool:
         """Evaluate the claim, and store the result under the state's key, extended by the nodes that it looked up."""
-        requests = self._space.looks._requests = set()
+        requests = self._space.read_log._requests = set()
         found: dict[str, Any] = {}
         if "nodes" in self._requests:
             answer = self.ask(View(self._space, state, nodes=self._space.nodes(state)))

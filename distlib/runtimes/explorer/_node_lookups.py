@@ -40,7 +40,7 @@ class NodeLookups(Mapping[str, Any]):
 
     def _all(self) -> dict[str, Any]:
         if self._every is None:
-            self._space.looks._requests.add("nodes")
+            self._space.read_log._requests.add("nodes")
             self._every = self._space.nodes(self._state)
         return self._every
 

@@ -87,14 +87,14 @@ class _FirstCover(Cover):
     def __init__(self, instead: Search) -> None:
         super().__init__(instead)
         self.bounds, self._max_steps = instead.bounds, inf
-        self._kinds = tuple(self.space.looks._message_kinds)
+        self._kinds = tuple(self.space.read_log._message_kinds)
         self._shared, self._classified = self.space._own, 0
         """A mask of all but the unread messages, and the number of messages that it accounts for."""
 
     @property
     def is_outdated(self) -> bool:
         """Whether a claim has read a class of messages that this search ignores."""
-        return len(self.space.looks._message_kinds) > len(self._kinds)
+        return len(self.space.read_log._message_kinds) > len(self._kinds)
 
     def run(self) -> None:
         super().run()
@@ -116,7 +116,7 @@ class _FirstCover(Cover):
 
 def _obstacle(search: Search) -> str:
     """Return why a `_FirstCover` can't check these claims, given what they have read so far, or "" if it can."""
-    rules, kinds = search.space.rules, search.space.looks._message_kinds
+    rules, kinds = search.space.rules, search.space.read_log._message_kinds
     if rules.messages != "set":
         return 'it needs messages="set"'
     if search.bounds.max_depth is not None:
@@ -135,6 +135,6 @@ def can_cover(search: Search, rules: Rules) -> bool:
     after the loss but not before it, and checking only after the loss would miss that.
     """
     goals_outlast = not search.claims["eventually_possible"] or rules.timers is None
-    looks_at_messages = search.space.looks.at_messages
+    reads_messages = search.space.read_log.message_reads
     is_for_all = search.bounds.max_depth is None and bool(search.space.messages)
-    return rules.messages == "set" and goals_outlast and is_for_all and not looks_at_messages
+    return rules.messages == "set" and goals_outlast and is_for_all and not reads_messages

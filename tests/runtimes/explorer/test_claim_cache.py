@@ -92,7 +92,7 @@ def test_a_claim_is_evaluated_once_for_each_set_of_the_messages_that_it_asks_for
     search = Search(space, {"always": {}, "sometimes": {}, "eventually_possible": {}}, Bounds(None, 1000, None, False))
     search.run()
     assert all(map(claim.holds, search.states))
-    assert space.looks.at_messages == 4  # the second write may be in flight to a, to b, to both or to neither
+    assert space.read_log.message_reads == 4  # the second write may be in flight to a, to b, to both or to neither
 
 
 def count(world):

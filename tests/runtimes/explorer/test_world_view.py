@@ -36,10 +36,9 @@ def test_reading_the_history_turns_on_recording() -> None:
         assert list(found.violations["one writes"]) == list(asked.violations["one writes"])
 
 
-def test_copying_the_world_does_not_count_as_reading_its_history() -> None:
-    plain = explore(registers(1), messages="multiset")
-    copied = explore(registers(1), messages="multiset", always={"so": lambda world: not replace(world, saved={}).saved})
-    assert copied.states == plain.states < explore(registers(1), messages="multiset", record_history=True).states
+def test_a_copy_of_the_world_has_its_history() -> None:
+    always = {"quiet": lambda world: not replace(world, saved={}).history}
+    assert explore(registers(1), messages="multiset", always=always).verdict is Verdict.VIOLATED
 
 
 def test_reading_a_history_that_is_always_empty_produces_a_warning() -> None:
@@ -78,7 +77,7 @@ def test_a_claim_about_a_class_without_nodes_produces_a_warning() -> None:
 
 def test_a_node_that_is_down_produces_no_warning() -> None:
     found = explore(keeping(True), crashes={"keeper": 1}, sometimes={"down": lambda world: not world.of(Keeper)})
-    assert found.in_vain == ()
+    assert found.warnings == ()
 
 
 def test_a_class_that_a_node_changes_into_produces_no_warning() -> None:
@@ -95,7 +94,7 @@ def test_a_class_that_a_node_changes_into_produces_no_warning() -> None:
         pass
 
     found = explore({"it": Caterpillar()}, sometimes={"it flies": lambda world: bool(world.of(Butterfly))})
-    assert found.require_holds().in_vain == ()
+    assert found.require_holds().warnings == ()
 
 
 def test_an_unknown_node_name_produces_a_warning() -> None:
@@ -129,4 +128,4 @@ def test_a_claim_can_read_the_history_of_a_client_that_repeats_operations() -> N
 )
 def test_looking_for_the_wrong_class_of_message_produces_a_warning(kind, is_mistaken, covering):
     found = explore(tpc.banks(1), always={"quiet": lambda world: not world.in_flight_of(kind)}, covering=covering)
-    assert (f"class {kind.__name__}" in "".join(found.in_vain), bool(found)) == (is_mistaken, not is_mistaken)
+    assert (f"class {kind.__name__}" in "".join(found.warnings), bool(found)) == (is_mistaken, not is_mistaken)
