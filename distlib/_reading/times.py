@@ -1,20 +1,18 @@
-"""Read dates, times, durations and their units. Each is understood to its last character, or is refused."""
+"""Read dates and times. Each is understood to its last character, or is refused."""
 
 from __future__ import annotations
 
 import re
-import unicodedata
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from contextlib import suppress
 from datetime import UTC, datetime, timedelta, timezone, tzinfo
-from decimal import Decimal
 from functools import lru_cache
 from itertools import pairwise
 from typing import Any, Final, NamedTuple, TypeAlias
 from zoneinfo import ZoneInfo
 
 from distlib._reading.doubts import Choices, Doubt
-from distlib._time_units import SECONDS
+from distlib._reading.quantities import AMBIGUOUS, NUMBER, exact_number
 
 Time: TypeAlias = float
 """An exact timestamp, since a float's 16 digits may not be enough. It is really an int or a Decimal."""
@@ -37,59 +35,39 @@ AMBIGUOUS_ZONES: Final = {
     "CST": ("America/Chicago", "Asia/Shanghai"),
     "IST": ("Asia/Kolkata", "Europe/Dublin", "Asia/Jerusalem"),
 }
-_OFFSET: Final = r"(?:[A-Z]{3,4} ?)?([+-])(1[0-4]|0?\d):?([0-5]\d)?"
+_OFFSET: Final = r"(?:[A-Z]{3,4} ?)?([+-])(1[0-4]|0?\d):?([0-5]\d)?"  # +01:00 or GMT-8
 _PLACE: Final = r"(?:Africa|America|Asia|Atlantic|Australia|Europe|Indian|Pacific|US)/[\w/]+"
 ZONE: Final = rf"(?:{_OFFSET}|{_PLACE}|(?i:{'|'.join([*_ZONE_HOURS, *AMBIGUOUS_ZONES])}))(?![A-Za-z])"
-_CLOCK: Final = (
-    r"(?P<early>上午|下午|午前|午後)? ?(?P<hour>[012]?\d)"
-    r"(?:[:.h时時点](?P<minute>[0-5]\d)(?:[:.分](?P<second>[0-5]\d)(?:[.,](?P<fraction>\d{1,9}))?)?[分秒]?"
-    r"|[时時点]|(?= ?[AaPp]\.?[Mm]))"
-    rf"(?: ?(?P<late>[AaPp])\.?[Mm]\.?| Uhr)?(?: ?\(?(?P<zone>{ZONE})\)?)?"
-    # After an offset, Go, Java and JavaScript add the zone's name, and Go its monotonic clock.
-    r"(?:(?<=[+-]\d{4}) (?:[A-Z]{3,4}|\([\w ]+\))|(?<=[+-]\d\d:\d\d)\[[\w/]+\])?(?: m=\+[\d.]+)?"
-)
-TIME_OF_DAY: Final = re.compile(rf"(?!\d+\.[\d.]+$){_CLOCK}")
-_DATE_AND_CLOCK: Final = re.compile(
-    rf"(?:(?P<before>.+)(?:[ T_]|(?<=/\d{{4}}):|(?<=日))|(?!\d+\.)){_CLOCK}(?P<after>,? .*\d)?"
-)
+
+_HOUR: Final = r"(?P<early>上午|下午|午前|午後)? ?(?P<hour>[012]?\d)"  # Chinese and Japanese put AM or PM first
+_SECOND: Final = r"[:.分](?P<second>[0-5]\d)(?:[.,](?P<fraction>\d{1,9}))?"
+_MINUTE: Final = rf"[:.h时時点](?P<minute>[0-5]\d)(?:{_SECOND})?[分秒]?"
+_ON_THE_HOUR: Final = r"[时時点]|(?= ?[AaPp]\.?[Mm])"  # 3点 or 3 PM
+_HALF_OF_DAY: Final = r" ?(?P<late>[AaPp])\.?[Mm]\.?| Uhr"
+# After an offset, Go, Java and JavaScript add the zone's name, and Go its monotonic clock.
+_REMARKS: Final = r"(?:(?<=[+-]\d{4}) (?:[A-Z]{3,4}|\([\w ]+\))|(?<=[+-]\d\d:\d\d)\[[\w/]+\])?(?: m=\+[\d.]+)?"
+_CLOCK: Final = rf"{_HOUR}(?:{_MINUTE}|{_ON_THE_HOUR})(?:{_HALF_OF_DAY})?(?: ?\(?(?P<zone>{ZONE})\)?)?{_REMARKS}"
+TIME_OF_DAY: Final = re.compile(rf"(?!\d+\.[\d.]+$){_CLOCK}")  # but 12.30 alone is a number
+
+_DATE_BEFORE: Final = r"(?P<before>.+)(?:[ T_]|(?<=/\d{4}):|(?<=日))"  # Apache writes 01/Mar/2025:14:30:00
+_DATE_AND_CLOCK: Final = re.compile(rf"(?:{_DATE_BEFORE}|(?!\d+\.)){_CLOCK}(?P<after>,? .*\d)?")
 _ISO: Final = re.compile(r"\d{4}-?\d\d-?\d\d[T ]\d\d(:?\d\d(:?\d\d)?)?(Z|[+-]\d\d(:?\d\d)?)?")
-_YEAR_LAST: Final = re.compile(r"(\d\d?)([-/.])(\d\d?)\2(\d\d(?:\d\d)?)(?!\d)")
+_YEAR_LAST: Final = re.compile(r"(\d\d?)([-/.])(\d\d?)\2(\d\d(?:\d\d)?)(?!\d)")  # 01/02/2025 or 1.2.25
 _DAY_FORMATS: Final = ("%Y %m %d", "%d %b %Y", "%d %B %Y", "%b %d %Y", "%B %d %Y", "%Y %b %d", "%d %b %y")
-_DAY_FILLERS: Final = re.compile(
+_DAY_FILLERS: Final = re.compile(  # what "Saturday, March 1st 2025 at" has besides its date
     r"(?i)^(mon|tues?|wed(nes)?|thu(rs)?|fri|sat(ur)?|sun)(day)?\b|(?<=\d)(st|nd|rd|th)|at$"
 )
 _LOOKS_LIKE_A_DATE: Final = re.compile(
-    r"([A-Za-z]+[.,]? ){0,2}(\d{4}([-/.])\w+\3\d|\d\d?([-/.])\w+\4(\d\d){1,2}(?![\d.])|\d\d?\w*[.,]? (\S+ ){0,3}\d{4})"
-    r"|\d{4}年|\d{8}T|\d{10,19}(\.\d+)?$"
+    r"([A-Za-z]+[.,]? ){0,2}("  # any weekday or month, and then:
+    r"\d{4}([-/.])\w+\3\d"  # 2025-03-01
+    r"|\d\d?([-/.])\w+\4(\d\d){1,2}(?![\d.])"  # 01/Mar/2025
+    r"|\d\d?\w*[.,]? (\S+ ){0,3}\d{4})"  # 1st March 2025
+    r"|\d{4}年|\d{8}T|\d{10,19}(\.\d+)?$"  # or a Chinese date, a compact one or a Unix time
 )
 _NO_VALUE: Final = re.compile(  # Slurm writes "Unknown", and Go writes the year 1.
     r"(?i:|[-–—]+|none|null|nan|nat|na|<na>|n/a|\\n|ongoing|open|active|still (down|open))"
     r"|Unknown|000[01]-0[01]-0[01].*"
 )
-_NUMBER: Final = re.compile(r"[+-]?(?:\d{1,3}(?:,\d{3})+\.\d+|\d{1,40}(?:[.,]\d*)?|\.\d+)(?:[Ee][+-]?\d{1,2})?")
-GROUPED: Final = re.compile(r"-?[1-9]\d{0,2}([.,])\d{3}")
-_CLOCK_DURATION: Final = re.compile(r"(?:(\d+)(?:[-.:]| ?d(?:ays?)?,? ))??(\d+):([0-5]\d)(?::([0-5]\d(?:\.\d+)?))?")
-_AMOUNT: Final = re.compile(rf"({_NUMBER.pattern}) ?([^\W\d_]+)\.?(?:,? and |, | )?")
-
-
-def words_of(heading: str) -> list[str]:
-    """Split a column's name into lowercase words.
-
-    >>> words_of("startTime (µs)"), words_of("client_ID")
-    (['start', 'time', 'μs'], ['client', 'id'])
-    """
-    spaced = re.sub(r"(?<=[a-z])(?=[A-Z])", " ", unicodedata.normalize("NFKC", heading))
-    return re.findall(r"[^\W_]+", spaced.lower())
-
-
-def unit_in(heading: str) -> float | None:
-    """Return the seconds in the one unit that a column's name mentions, or else None.
-
-    >>> unit_in("start (ms)"), unit_in("durationMinutes"), unit_in("end")
-    (0.001, 60.0, None)
-    """
-    lengths = {SECONDS[word] for word in words_of(heading) if word in SECONDS}
-    return lengths.pop() if len(lengths) == 1 else None
 
 
 def is_date(cell: str) -> bool:
@@ -106,12 +84,6 @@ def unix_unit(time: Time, earliest_seconds: float = 1.4e9, latest_seconds: float
     """Return the unit in which a number is a Unix time, by default between 2014 and 2039, if there is one."""
     units = 1.0, 1e-3, 1e-6, 1e-9
     return next((unit for unit in units if earliest_seconds < float(time) * unit < latest_seconds), None)
-
-
-def _number(text: str) -> Decimal:
-    if re.fullmatch(r"\d[.,]\d{1,5}E\+(09|12|15|18)", text):
-        raise ValueError(f"a spreadsheet has rounded the time {text}. Export it with all its digits")
-    return Decimal(text.replace(",", "" if "." in text else "."))
 
 
 # ---- Dates ----
@@ -219,7 +191,7 @@ class Calendar(NamedTuple):
                 time = datetime.strptime(text, self.date_format)
                 has_clock = re.search("%[HIXc]", self.date_format)
                 return read_moment(str(time if has_clock else time.date()), zone=zone)
-        if _NUMBER.fullmatch(text):
+        if NUMBER.fullmatch(text):
             return self._from_number(text, zone)
         if has_no_value(text):
             raise ValueError("The time is missing. Fill it in, or delete the row if it isn't an outage.")
@@ -234,7 +206,7 @@ class Calendar(NamedTuple):
         return moment
 
     def _from_number(self, text: str, zone: str) -> Moment | float:
-        value = float(_number(text))
+        value = float(exact_number(text))
         if self.unit_hours and abs(value) < _LARGEST_PLAIN_NUMBER:
             return value * self.unit_hours
         if SPREADSHEET_DAYS[0] < value < SPREADSHEET_DAYS[1]:
@@ -261,20 +233,25 @@ def in_hours(time: Moment | float) -> float:
 # ---- Times in order, for histories ----
 
 
+def _thousands_mark(texts: Collection[str], cells: Cells) -> str:
+    """Return the separator that may group thousands in a column, or "". `texts` are its cells that aren't integers."""
+    if commas := [text for text in texts if re.fullmatch(r"-?\d+,\d+", text)]:
+        # Unless the commas look like 998, 999, 1,000, they mark decimals, and such a file groups with points.
+        return "," if len(texts) < len(cells) and all(map(AMBIGUOUS.fullmatch, commas)) else "."
+    has_hundreds = any(type(cell) is int and cell > 100 for _, cell in cells)
+    return "." if texts and all(map(AMBIGUOUS.fullmatch, texts)) and has_hundreds else ""  # 998, 999, 1.000
+
+
 def read_times(cells: Cells, choices: Choices) -> list[Time]:
     """Parse a column of timestamps, which must all have one form and one scale.
 
     >>> read_times([(1, "1700000000.123456789"), (2, 1700000001)], Choices({}))
     [Decimal('1700000000.123456789'), 1700000001]
     """
-    # A file with decimal commas groups thousands with points, so 1,234 and 1.234 have two readings, as has 01/02/2025.
     texts = {str(cell): line for line, cell in cells if type(cell) is not int}
-    commas = [text for text in texts if re.fullmatch(r"-?\d+,\d+", text)]
-    grouping = "," if commas and len(texts) < len(cells) and all(map(GROUPED.fullmatch, commas)) else "." * bool(commas)
-    if texts and not commas and all(map(GROUPED.fullmatch, texts)):  # such as 998, 999, 1.000
-        grouping = "." * any(type(cell) is int and cell > 100 for _, cell in cells)
-    is_other = False
-    doubtful = (t for t in texts if _YEAR_LAST.match(t) or (grouping and grouping in t and GROUPED.fullmatch(t)))
+    grouping = _thousands_mark(texts, cells)
+    is_other = False  # whether 1,234 is in the thousands, and 01/02/2025 is in February
+    doubtful = (t for t in texts if _YEAR_LAST.match(t) or (grouping and grouping in t and AMBIGUOUS.fullmatch(t)))
     if text := next(doubtful, None):
         question = (
             f"line {texts[text]}: the time {text} has two readings. Write it like 1234.5 or 2024-12-31T23:59:59.5"
@@ -293,9 +270,10 @@ def _read_time(line: int, cell: Any, grouping: str, day_first: bool) -> Any:
         return cell
     text = str(cell).strip()
     try:
-        if grouping and grouping in text and GROUPED.fullmatch(text):
+        if grouping and grouping in text and AMBIGUOUS.fullmatch(text):
             return int(text.replace(grouping, ""))
-        return _number(text) if _NUMBER.fullmatch(text) else read_moment(text, day_first)
+        mark = "," if "," in text else "."  # The column has settled that it marks decimals.
+        return exact_number(text, mark) if NUMBER.fullmatch(text) else read_moment(text, day_first)
     except ValueError as error:
         raise ValueError(f"line {line}: a time must be a number or a date, but {text[:60]!r} isn't: {error}") from None
     except Doubt as doubt:
@@ -310,49 +288,3 @@ def require_one_scale(cells: Cells, times: Sequence[Time]) -> None:
             raise ValueError(
                 f"lines {line} and {other} have the times {time} and {later}. Give all one unit and origin"
             )
-
-
-# ---- Durations ----
-
-
-@lru_cache(maxsize=256)
-def _layout(heading: str) -> list[float]:
-    """Return the seconds in each unit that a heading such as dd:hh:mm or days:hours names, from the largest down."""
-    in_english = re.sub(r"(?i)\b\w+(?=:hh?:mm?\b)", "days", heading)  # as in TT:hh:mm
-    words = (re.sub(r"^([dhms])\1+$", r"\1", word) for word in words_of(in_english))
-    return sorted({SECONDS[word] for word in words if word in SECONDS}, reverse=True)
-
-
-def read_duration(text: str, unit_seconds: float | None, heading: str = "") -> Decimal:
-    """Return the seconds in 1h 30m, 1h30, PT1H30M, 1:30:00 or 2-01:30:00, or else in 90 or 1:30 of the given unit.
-
-    A `heading` such as dd:hh:mm gives the unit of each field between the colons.
-
-    >>> read_duration("1 hour and 5 mins", None), read_duration("1,5", 60)
-    (Decimal('3900.0'), Decimal('90.0'))
-    """
-    fields, layout = text.split(":"), _layout(heading)
-    if len(fields) == len(layout) > 1 and all(map(str.isdecimal, fields)):
-        amounts: list[tuple[str, float | None]] = [*zip(fields, layout, strict=True)]
-    elif clock := _CLOCK_DURATION.fullmatch(text):
-        days, hours, minutes, seconds = map(Decimal, clock.groups("0"))
-        if clock[1] or clock[4]:
-            return 86400 * days + 3600 * hours + 60 * minutes + seconds
-        if unit_seconds and unit_seconds > SECONDS["hour"]:
-            raise ValueError(f"The duration {text!r} doesn't fit its unit. Put a form such as dd:hh in its heading.")
-        amounts = [(str(hours + minutes / 60), unit_seconds)]
-    elif _NUMBER.fullmatch(text):
-        amounts = [(text, unit_seconds)]
-    else:
-        parts = re.sub("[PT]", "", text).lower() if re.fullmatch(r"P(\d+D)?(T[\d.HMS]+)?", text) else text
-        parts = re.sub(r"(?<=\dh)\d\d$", r"\g<0>m", unicodedata.normalize("NFKC", parts[:200]))
-        amounts = [(digits, SECONDS.get(unit.lower())) for digits, unit in _AMOUNT.findall(parts) if unit != "M"]
-        units = [unit or 0 for _, unit in amounts]
-        if _AMOUNT.sub("", parts, len(amounts)) or not units or units != sorted({*units} - {0}, reverse=True):
-            raise ValueError(f"Can't read the duration {text[:60]!r}. Write it like 1h 30min.")
-    if any(GROUPED.fullmatch(digits) and "," in digits for digits, _ in amounts):
-        raise ValueError(f"The comma in {text} could mark decimals or thousands. Write it like 1500 or 1.5.")
-    if amounts[0][1] is None and _number(amounts[0][0]):
-        names = ("h", "min") if clock else ("s", "min", "h")
-        raise Doubt(f"The duration {text!r} has no unit.", [{"unit": [name]} for name in names], "guess")
-    return sum((_number(digits) * Decimal(str(unit or 0)) for digits, unit in amounts), Decimal())

@@ -7,7 +7,7 @@ from typing import Any
 
 import numpy as np
 
-from distlib.planning._wording import shortened
+from distlib._reading.wording import shortened
 
 
 def is_list(value: object) -> bool:

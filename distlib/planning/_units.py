@@ -2,72 +2,8 @@
 
 from __future__ import annotations
 
-import math
-import re
-import unicodedata
-from itertools import pairwise
-
-from distlib._time_units import SECONDS
-from distlib.planning._wording import shortened
-
-_QUANTITY = re.compile(r"([+-]?[.,]?\d(?:[\d.,]|[ '’](?=\d{3}))*(?:[eE][+-]?\d+)?) ?(\D*)", re.ASCII)
-_PART_END = re.compile(r"(?<=[^\W\d_]) ?(?=\d)(?<![\d.][eE])")  # between "1m" and "30s", but not in "1e3"
-_AMBIGUOUS = re.compile(r"[+-]?[1-9]\d{0,2}[.,]\d{3}")
-
-
-def split(text: str) -> tuple[str, str] | None:
-    """Return the number and the unit in a text, or None if it isn't a number followed by an optional unit."""
-    if any(unicodedata.category(letter) == "No" for letter in text):  # normalizing would turn 10³ into 103
-        return None
-    found = _QUANTITY.fullmatch(" ".join(unicodedata.normalize("NFKC", text).replace("−", "-").split()))
-    return (re.sub("[ '’]", "", found[1]).lower(), found[2]) if found else None
-
-
-def decimal_mark(digits: str) -> str | None:
-    """Return the decimal mark of a number, or None if it has none or its separator could also group thousands.
-
-    >>> decimal_mark("1,5"), decimal_mark("1,500.0"), decimal_mark("1,500")
-    (',', '.', None)
-    """
-    marks = re.findall("[.,]", digits)
-    return marks[-1] if marks and marks.count(marks[-1]) == 1 and not _AMBIGUOUS.fullmatch(digits) else None
-
-
-def number(digits: str, usual_mark: str = ".", *, is_certain: bool = False) -> float:
-    """Return the value of a number that has a decimal point or a decimal comma.
-
-    A number such as 1,500 is read with `usual_mark` as its decimal mark. If it contains the other separator, it is
-    refused unless the caller `is_certain` that this one groups thousands.
-    """
-    if _AMBIGUOUS.fullmatch(digits) and usual_mark not in digits and not is_certain:
-        whole, fraction = re.split("[.,]", digits)
-        raise ValueError(
-            f"The number {digits} is ambiguous, because its separator could mark decimals or thousands. "
-            f"Write either {whole}{fraction} or {whole}{usual_mark}{fraction}."
-        )
-    mark = decimal_mark(digits) or usual_mark
-    grouping = "," if mark == "." else "."
-    whole, _, fraction = digits.partition(mark)
-    is_grouped = re.fullmatch(rf"[+-]?\d{{1,3}}(\{grouping}\d{{3}})+", whole)
-    try:
-        value = float((whole.replace(grouping, "") if is_grouped else whole) + (f".{fraction}" if fraction else ""))
-    except ValueError:
-        value = math.nan
-    if not math.isfinite(value):
-        raise ValueError(f"{shortened(digits)!r} isn't a valid number. Write it like 1234.5.")
-    return value
-
-
-def unit_seconds(unit: str) -> float:
-    """Return the length of a unit of time in seconds."""
-    name = unicodedata.normalize("NFKC", unit).strip().lower()
-    if unit.strip() == "M":
-        raise ValueError("The unit 'M' could mean minutes or months. Write min or months.")
-    if name not in SECONDS:
-        raise ValueError(
-            f"{shortened(unit)!r} isn't a known unit of time. Use us, ms, s, min, h, days, weeks, months or years."
-        )
-    return SECONDS[name]
+from distlib._reading.quantities import SECONDS, amounts, number, split, unit_seconds
+from distlib._reading.wording import shortened
 
 
 def seconds(value: object, usual_unit: str) -> float:
@@ -78,16 +14,8 @@ def seconds(value: object, usual_unit: str) -> float:
     >>> seconds("1m30s", "s")
     90.0
     """
-    parts = _PART_END.split(value) if isinstance(value, str) else []
-    quantities = [found for part in parts if (found := split(part))]
-    if len(parts) == len(quantities) > 1:
-        units = [unit_seconds(unit) for _, unit in quantities if unit]
-        if len(units) < len(parts) or any(first <= second for first, second in pairwise(units)):
-            raise ValueError(
-                f"Each part of {shortened(repr(value))} needs a unit that is smaller than the one before, "
-                'as in "1m30s".'
-            )
-        return sum(seconds(part, usual_unit) for part in parts)
+    if isinstance(value, str) and len(parts := amounts(value)) > 1:
+        return sum(seconds(f"{digits} {unit}", usual_unit) for digits, unit in parts)
     digits, unit = quantity(value, f'a duration with a unit, such as "2 {usual_unit}"')
     amount = number(digits)
     if amount < 0:

@@ -8,6 +8,7 @@ from types import SimpleNamespace
 import numpy as np
 import pytest
 
+from distlib._reading.times import Calendar
 from distlib.planning._command.outages import names, sources
 from tests.planning.outage_lists import PLAIN, YEAR, report
 
@@ -507,3 +508,8 @@ def test_a_list_is_read_up_to_the_limit_and_refused_beyond_it(saved, monkeypatch
     monkeypatch.setattr(sources, "MAX_BYTES", 1000)
     with pytest.raises(ValueError, match="size limit of 1 kB"):
         saved(PLAIN + 1000 * " ")
+
+
+def test_a_time_whose_comma_may_group_thousands_is_not_read_as_a_fraction():
+    with pytest.raises(ValueError, match="decimals or thousands"):
+        Calendar().read("1,500")

@@ -5,7 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 
 from distlib._reading import files
-from distlib.planning._wording import shortened
+from distlib._reading.wording import shortened
 
 MAX_BYTES = 500_000
 """The size limit of an input file."""

@@ -14,11 +14,12 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import NamedTuple
 
+from distlib._reading import quantities
+from distlib._reading.quantities import SECONDS
 from distlib._reading.records import DELIMITERS, csv_rows, find_delimiter
-from distlib._time_units import SECONDS
+from distlib._reading.wording import shortened
 from distlib.planning import _places, _units
 from distlib.planning._command.files import InputError, read_text
-from distlib.planning._wording import shortened
 
 MAX_PLACES = 100
 """The limit on the number of rows or columns of a matrix."""
@@ -94,8 +95,8 @@ def read_matrix(path: Path, unit: str, places: Sequence[str]) -> Matrix:
         for index, (name, _) in columns.items()
         if name not in places and not any(_is_time(cell) for row in body for cell in row.cells[index : index + 1])
     }
-    quantities = [parts for row in body for cell in row.cells[1:] if (parts := _units.split(cell))]
-    marks = {_units.decimal_mark(digits) for digits, _ in quantities} - {None}
+    amounts = [parts for row in body for cell in row.cells[1:] if (parts := quantities.split(cell))]
+    marks = {quantities.decimal_mark(digits) for digits, _ in amounts} - {None}
     is_certain = len(marks) == 1
     mark = str(marks.pop()) if is_certain else "," if delimiter == ";" else "."
 
@@ -204,7 +205,7 @@ def _trimmed(rows: list[_Row]) -> list[_Row]:
 
 
 def _is_time(cell: str) -> bool:
-    parts = _units.split(cell)
+    parts = quantities.split(cell)
     return parts is not None and (not parts[1] or parts[1].lower() in SECONDS)
 
 
@@ -237,28 +238,28 @@ def _table_unit(matrix: Matrix, header: _Row, notes: list[_Row]) -> str:
 
 def _only_unit(stated: list[str]) -> str:
     """Return the unit on which some headings agree, or nothing if none of them gives one."""
-    units = list({_units.unit_seconds(unit): unit for unit in stated if unit}.values())
+    units = list({quantities.unit_seconds(unit): unit for unit in stated if unit}.values())
     if len(units) > 1:
         raise ValueError(f"The headings give two different units, {units[0]} and {units[1]}. Correct one of them.")
     return units[0] if units else ""
 
 
 def _seconds(cell: str, heading_unit: str, configured_unit: str, mark: str, is_certain: bool) -> float:
-    parts = _units.split(cell)
+    parts = quantities.split(cell)
     if parts is None:
         raise ValueError(f"{shortened(cell)!r} isn't a time. Write a value such as 30 ms, or leave the cell empty.")
     digits, own_unit = parts
-    amount = _units.number(digits, mark, is_certain=is_certain)
+    amount = quantities.number(digits, mark, is_certain=is_certain)
     units = [own_unit] if own_unit else [unit for unit in (heading_unit, configured_unit) if unit]
     if amount and not units:
         raise ValueError(
             f'The number {digits} has no unit. Write "{digits} ms", or add unit = "ms" to the [round_trips] table.'
         )
-    if len(set(map(_units.unit_seconds, units))) > 1:
+    if len(set(map(quantities.unit_seconds, units))) > 1:
         raise ValueError(
             f"Its heading gives the unit {units[0]}, but the TOML file says {units[1]}. Correct one of them."
         )
-    seconds = amount * _units.unit_seconds(units[0]) if units else 0.0
+    seconds = amount * quantities.unit_seconds(units[0]) if units else 0.0
     if not 0 <= seconds <= MAX_ROUND_TRIP_SECONDS:
         raise ValueError(
             f"It must be between 0 and {MAX_ROUND_TRIP_SECONDS} s. Check the sign and the unit of {cell!r}."

@@ -8,11 +8,11 @@ from functools import lru_cache
 
 import numpy as np
 
+from distlib._reading.wording import shortened
 from distlib.figures import svg
 from distlib.figures.svg import Drawing
 from distlib.planning._command.report import Forecast, nines
 from distlib.planning._units import duration, rounded
-from distlib.planning._wording import shortened
 from distlib.planning.latency import Latency
 
 WIDTH = 350

@@ -5,8 +5,9 @@ from __future__ import annotations
 import math
 import re
 
+from distlib._reading import quantities
+from distlib._reading.wording import shortened
 from distlib.planning import _units
-from distlib.planning._wording import shortened
 
 _MULTIPLIERS = {
     name: factor
@@ -41,7 +42,7 @@ def per_second(value: object) -> float:
     (2000.0, 2.0, 50000.0)
     """
     digits, unit = _units.quantity(value, 'a rate such as "2000/s"')
-    amount = _units.number(digits)
+    amount = quantities.number(digits)
     counted, *periods = re.split(r"/|\b(?:per|an?) ", unit, flags=re.IGNORECASE)
     words = [part for word in counted.split() for part in _without_prefix(word)]
     if words and (period := _ABBREVIATIONS.get(words[-1].lower())):
@@ -52,7 +53,7 @@ def per_second(value: object) -> float:
     factor = math.prod(map(_factor, words))
     if len(periods) != 1 or amount < 0:
         raise ValueError('A rate must be positive and name one unit of time, as in "2000/s" or "2000 rps".')
-    return amount * factor / _units.unit_seconds(periods[0])
+    return amount * factor / quantities.unit_seconds(periods[0])
 
 
 def _without_prefix(word: str) -> list[str]:

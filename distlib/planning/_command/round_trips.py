@@ -6,12 +6,13 @@ import unicodedata
 from itertools import combinations, product
 from typing import NamedTuple, NoReturn
 
+from distlib._reading import quantities
+from distlib._reading.wording import closest, suggestion
 from distlib.planning import _places, _units
 from distlib.planning._command.files import InputError
 from distlib.planning._command.matrix import MAX_ROUND_TRIP_SECONDS, Matrix, read_matrix
 from distlib.planning._command.toml import Entry, as_toml
 from distlib.planning._network import Duration, Pair, most_specific_pair
-from distlib.planning._wording import closest, suggestion
 from distlib.planning.latency import _fitted_gamma
 
 SETTINGS = ("local", "file", "unit")
@@ -120,7 +121,7 @@ def _matrix(table: Entry, places: list[str]) -> Matrix | None:
     path = entries["file"].file() if "file" in entries else None
     unit = entries["unit"].string() if "unit" in entries else ""
     if unit:
-        entries["unit"].parsed(_units.unit_seconds)
+        entries["unit"].parsed(quantities.unit_seconds)
     if path is None:
         if unit:
             raise entries["unit"].error("`unit` applies only to a CSV file. Add `file`, or remove this line.")

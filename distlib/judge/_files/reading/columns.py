@@ -13,7 +13,8 @@ from shlex import quote
 from typing import Any, NamedTuple
 
 from distlib._reading.doubts import Choices
-from distlib._reading.times import TIME_OF_DAY, is_date, read_times, words_of
+from distlib._reading.durations import words_of
+from distlib._reading.times import TIME_OF_DAY, is_date, read_times
 from distlib.judge._files.reading import Parsed, Rows
 from distlib.judge._files.reading.log import AFTER_THE_VALUE
 from distlib.judge._files.reading.names import CAS_NAMES, SYNONYMS, fields_named, plain

@@ -7,8 +7,8 @@ from functools import lru_cache
 from typing import Final
 from unicodedata import normalize
 
-from distlib._reading.times import words_of
-from distlib._time_units import SECONDS
+from distlib._reading.durations import words_of
+from distlib._reading.quantities import SECONDS
 
 SYNONYMS: Final = {
     "process": "client clientid worker workerid thread threadid threadname session sessionid processid proc pid who vu "

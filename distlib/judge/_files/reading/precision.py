@@ -9,7 +9,8 @@ from decimal import Decimal
 from typing import Any, Final
 
 from distlib._reading.doubts import Choices
-from distlib._reading.times import Moment, Time, read_moment, unit_in, unix_unit
+from distlib._reading.durations import unit_in
+from distlib._reading.times import Moment, Time, read_moment, unix_unit
 
 MILLISECOND: Final = Decimal("0.001")
 _SECONDS: Final = re.compile(r"\d[:.分]\d\d[:.分]\d\d(?:[.,](\d+))?")

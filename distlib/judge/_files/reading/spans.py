@@ -12,8 +12,9 @@ from typing import Any, Final
 
 from distlib._reading import times
 from distlib._reading.doubts import Choices, Doubt
-from distlib._reading.times import Cells, Moment, Time, unit_in, unix_unit
-from distlib._time_units import SECONDS
+from distlib._reading.durations import read_duration, unit_in
+from distlib._reading.quantities import SECONDS
+from distlib._reading.times import Cells, Moment, Time, unix_unit
 from distlib.judge._files.reading import Rows
 from distlib.judge._files.reading.precision import is_rounded, rounded_down, shifted, tick_of, unit_of
 from distlib.judge._files.reading.values import as_number
@@ -169,9 +170,9 @@ def _read_durations(
     ticks = [tick_of(numbers) * scale] if numbers else []
     for line, cell in (one for one in cells if one[1] not in seconds):
         try:
-            seconds[cell] = times.read_duration(str(cell), None)
+            seconds[cell] = read_duration(str(cell), None)
             last_digit = re.sub(r"0(?=\D*$)", "1", re.sub(r"\d", "0", str(cell)))  # such as 0.1ms for 2.5ms
-            ticks.append(times.read_duration(last_digit, None))
+            ticks.append(read_duration(last_digit, None))
         except (ValueError, Doubt):
             raise ValueError(f"line {line}: a duration must be like 6, 6ms or 0:00:01.5, got {cell}") from None
     return [seconds[cell] / unit for _, cell in cells], min(ticks) / unit

@@ -6,7 +6,7 @@ import re
 from functools import lru_cache
 from typing import Any, Final
 
-from distlib._reading.times import words_of
+from distlib._reading.durations import words_of
 
 NAMES: Final = {
     spelling: name

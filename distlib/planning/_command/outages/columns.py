@@ -8,13 +8,14 @@ from contextlib import suppress
 from typing import Any, TypeAlias
 
 from distlib._reading.doubts import Doubt, Settings
-from distlib._reading.times import TIME_OF_DAY, has_no_value, is_date, read_duration, unit_in
-from distlib._time_units import SECONDS
+from distlib._reading.durations import read_duration, unit_in
+from distlib._reading.quantities import SECONDS
+from distlib._reading.times import TIME_OF_DAY, has_no_value, is_date
+from distlib._reading.wording import shortened, suggestion
 from distlib.planning._command.outages import headings, states
 from distlib.planning._command.outages.headings import best, core, fits, words
 from distlib.planning._command.outages.names import JOINS, SPLITS, is_host
 from distlib.planning._command.outages.sources import Table
-from distlib.planning._wording import shortened, suggestion
 
 Columns: TypeAlias = tuple[int, ...]
 Roles: TypeAlias = dict[str, Columns]

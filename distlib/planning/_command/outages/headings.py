@@ -6,8 +6,9 @@ import re
 from collections.abc import Mapping, Sequence
 from typing import TypeVar
 
-from distlib._reading.times import ZONE, words_of
-from distlib._time_units import SECONDS
+from distlib._reading.durations import words_of
+from distlib._reading.quantities import SECONDS
+from distlib._reading.times import ZONE
 
 Key = TypeVar("Key")
 

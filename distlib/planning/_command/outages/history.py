@@ -13,8 +13,9 @@ from typing import Any, NamedTuple
 
 from distlib._reading import times
 from distlib._reading.doubts import Choices, Doubt, Settings, Unsettled, settle
-from distlib._reading.times import Calendar, Moment, has_no_value, in_hours, is_date, unit_in
-from distlib._time_units import SECONDS
+from distlib._reading.durations import read_duration, unit_in
+from distlib._reading.quantities import AMBIGUOUS, SECONDS
+from distlib._reading.times import Calendar, Moment, has_no_value, in_hours, is_date
 from distlib.planning._command.outages import headings, names, states
 from distlib.planning._command.outages.columns import Columns, checked_settings, choose_columns, durations, naming
 from distlib.planning._command.outages.events import Event, Outage, pair_events
@@ -108,7 +109,7 @@ class _Reading:
         self.zones = self._zones_in_headings()
         self.offsets: dict[str, int] = {}  # the first row with each zone, or with none
         self.days: dict[bool, Row] = {}  # the first row whose first time has a time of day, and the first without
-        self.duration_seconds = cache(times.read_duration)
+        self.duration_seconds = cache(read_duration)
         self.duration_parts = self._duration_parts()
         self.servers = names.Servers(table, roles["server"], settings)
         self.skipped: Counter[str] = Counter()
@@ -365,7 +366,7 @@ class _Reading:
         """Raise a doubt if an unused column of durations contradicts an end. Refuse points that may group digits."""
         for cells in map(self.table.counts, self.roles.get("duration", ())):
             dotted = [cell for cell in cells if "." in cell]
-            if dotted and all(map(times.GROUPED.fullmatch, dotted)) and len({*cells} - {""}) > len(dotted):
+            if dotted and all(map(AMBIGUOUS.fullmatch, dotted)) and len({*cells} - {""}) > len(dotted):
                 raise ValueError(
                     f"The point in {dotted[0]} could mark decimals or thousands. Write it like 1500 or 1.5."
                 )

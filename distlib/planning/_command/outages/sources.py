@@ -14,10 +14,11 @@ from numbers import Integral
 from pathlib import Path
 from typing import Any, NamedTuple
 
+from distlib._reading.durations import read_duration
 from distlib._reading.records import csv_rows, find_delimiter, json_records, records_in
-from distlib._reading.times import TIME_OF_DAY, has_no_value, is_date, read_duration
+from distlib._reading.times import TIME_OF_DAY, has_no_value, is_date
+from distlib._reading.wording import shortened
 from distlib.planning._command.files import read_text
-from distlib.planning._wording import shortened
 
 MAX_ROWS = 1_000_000
 MAX_BYTES = 200_000_000

@@ -7,10 +7,10 @@ from collections.abc import Collection, Iterable
 from itertools import product
 
 from distlib._reading.doubts import Doubt, Settings
+from distlib._reading.wording import shortened
 from distlib.planning._command.outages import headings
 from distlib.planning._command.outages.headings import fits, words
 from distlib.planning._command.outages.sources import Table
-from distlib.planning._wording import shortened
 
 UP = {"up", "online", "available", "healthy", "operational", "ok", "running", "ready", "reachable"}
 _DOWN = {"down", "offline", "unavailable", "unhealthy", "unreachable", "critical", "outage"}
