@@ -1,25 +1,23 @@
 """The book's nodes, adapted to a deployment's quorum rules and to a client that measures them."""
 
-# mypy: allow-subclassing-any
+# The chapters' nodes have no type annotations.
+# mypy: allow-untyped-calls
 
 from __future__ import annotations
 
 from collections.abc import Collection
 from dataclasses import dataclass, replace
-from importlib import import_module
 from typing import Any
 
+from distlib.client import Answer, Request
+from distlib.consistency.consensus import protocol as raft
+from distlib.consistency.consensus.parallel_write import ParallelWriteServer
+from distlib.consistency.voting import protocol as abd
 from distlib.node import Complete, Invoke, Map, Node, Send, SetTimer
 from distlib.planning.deployment import Deployment
 from distlib.planning.quorums import MET, Quorum
-
-# The chapters' code has no type annotations, and an import statement would subject it to the type checker.
-_requests: Any = import_module("distlib.client")
-_raft: Any = import_module("distlib.consistency.consensus.protocol")
-_parallel_write: Any = import_module("distlib.consistency.consensus.parallel_write")
-_abd: Any = import_module("distlib.consistency.voting.protocol")
-_two_phase: Any = import_module("distlib.transactions.two_phase_commit.protocol")
-_three_phase: Any = import_module("distlib.transactions.three_phase_commit.protocol")
+from distlib.transactions.three_phase_commit import protocol as three_phase
+from distlib.transactions.two_phase_commit import protocol as two_phase
 
 # A replica's name can't contain "*", so this never collides with one.
 _CLIENT = "*client"
@@ -57,7 +55,7 @@ class _Prober(Node[Any, Any]):
         return self.on_timer("next")
 
     def on_timer(self, name: Any) -> Any:
-        requests = [Send(server, _requests.Request(self.serial, _INCREMENT)) for server in self.servers]
+        requests = [Send(server, Request(self.serial, _INCREMENT)) for server in self.servers]
         return replace(self, serial=self.serial + 1), (*requests, SetTimer("next", (self.interval, self.interval)))
 
     def on_message(self, source: str, message: Any) -> Any:
@@ -65,17 +63,17 @@ class _Prober(Node[Any, Any]):
 
 
 @dataclass(frozen=True)
-class _Server(_raft.Server):
+class _Server(raft.Server):
     """A Raft server with the deployment's quorum rules, whose initial role doesn't survive a crash."""
 
     election_rule: Quorum = MET
     commit_rule: Quorum = MET
 
     def is_majority(self, servers: Collection[str]) -> bool:
-        return (self.election_rule if self.role == _raft.CANDIDATE else self.commit_rule).is_met_by(servers)
+        return (self.election_rule if self.role == raft.CANDIDATE else self.commit_rule).is_met_by(servers)
 
     def on_start(self: Any, saved: Any) -> Any:
-        return _raft.Server.on_start(self if saved is None else replace(self, role=_raft.FOLLOWER), saved)
+        return raft.Server.on_start(self if saved is None else replace(self, role=raft.FOLLOWER), saved)
 
 
 @dataclass(frozen=True)
@@ -88,29 +86,27 @@ class _EtcdServer(_Server):
 
     def save_first(self, node: Any, effects: Any) -> Any:
         node, effects = super().save_first(node, effects)
-        appends = [each for each in effects if isinstance(each, Send) and isinstance(each.message, _raft.AppendEntries)]
+        appends = [each for each in effects if isinstance(each, Send) and isinstance(each.message, raft.AppendEntries)]
         return node, (*appends, *(each for each in effects if each not in appends))
 
     def on_request(self, client: str, serial: int, operation: Any) -> Any:
-        if self.role == _raft.LEADER:
+        if self.role == raft.LEADER:
             return super().on_request(client, serial, operation)
-        return self, (Send(self.voted_for, _requests.Request(serial, operation)),)
+        return self, (Send(self.voted_for, Request(serial, operation)),)
 
     def on_answer(self, leader: str, serial: int, result: Any) -> Any:
-        return self, (Send(_CLIENT, _requests.Answer(serial, result)),)
+        return self, (Send(_CLIENT, Answer(serial, result)),)
 
 
 @dataclass(frozen=True)
-class _ParallelServer(_Server, _parallel_write.ParallelWriteServer):
+class _ParallelServer(_Server, ParallelWriteServer):
     """A Raft server whose background writes take the given times, one for each request."""
 
     write_seconds: tuple[float, ...] = ()
 
     def on_request(self: Any, client: str, serial: int, operation: Any) -> Any:
         seconds = self.write_seconds[serial - 1]
-        return _parallel_write.ParallelWriteServer.on_request(
-            replace(self, flush_delay=(seconds, seconds)), client, serial, operation
-        )
+        return ParallelWriteServer.on_request(replace(self, flush_delay=(seconds, seconds)), client, serial, operation)
 
 
 def _raft_servers(
@@ -121,13 +117,13 @@ def _raft_servers(
     servers = {}
     for name in system.replicas:
         peers = tuple(peer for peer in system.replicas if peer != name)
-        role = _raft.LEADER if name == leader else _raft.FOLLOWER
+        role = raft.LEADER if name == leader else raft.FOLLOWER
         servers[name] = server(name, peers, timeout, heartbeat, term=1, voted_for=leader, role=role, **rules)
     return servers
 
 
 @dataclass(frozen=True)
-class _RegisterClient(_abd.Client):
+class _RegisterClient(abd.Client):
     """A client of the quorum register that pauses before each operation and waits for any quorum of `rule`."""
 
     rule: Quorum = MET
@@ -136,19 +132,19 @@ class _RegisterClient(_abd.Client):
         return self, (*before, SetTimer("next", _IDLE))
 
     def on_timer(self, name: Any) -> Any:
-        return _abd.Client.begin(self) if name == "next" else (self, ())
+        return abd.Client.begin(self) if name == "next" else (self, ())
 
     def on_answer(self: Any, replica: str, turn: int, version: Any) -> Any:
         # The register counts replies, so ask for one more until the replies satisfy the rule.
         size = len(self.heard) + (1 if self.rule.is_met_by(self.heard | {replica}) else 2)
-        return _abd.Client.on_answer(replace(self, read=size, write=size), replica, turn, version)
+        return abd.Client.on_answer(replace(self, read=size, write=size), replica, turn, version)
 
     def found(self) -> Any:
         return self.finish()
 
 
 @dataclass(frozen=True)
-class _TwoPhaseCoordinator(_two_phase.Coordinator):
+class _TwoPhaseCoordinator(two_phase.Coordinator):
     """A two-phase commit coordinator that also announces its decision to the client."""
 
     timeout: tuple[float, float] = _NEVER
@@ -159,23 +155,23 @@ class _TwoPhaseCoordinator(_two_phase.Coordinator):
 
 
 @dataclass(frozen=True)
-class _ThreePhaseCoordinator(_three_phase.Coordinator):
+class _ThreePhaseCoordinator(three_phase.Coordinator):
     """A three-phase commit coordinator that starts afresh for each request and tells the client its decision."""
 
     def on_start(self, saved: Any) -> Any:
         return self, ()
 
     def on_begin(self: Any, client: str, transfer: str, amounts: Any) -> Any:
-        return _three_phase.Coordinator.on_start(replace(self, replies=Map()), None)
+        return three_phase.Coordinator.on_start(replace(self, replies=Map()), None)
 
     def to_all(self, message: Any) -> Any:
-        reply = (Send(_CLIENT, message),) if isinstance(message, _three_phase.Decision) else ()
+        reply = (Send(_CLIENT, message),) if isinstance(message, three_phase.Decision) else ()
         return (*super().to_all(message), *reply)
 
 
 @dataclass(frozen=True)
-class _ThreePhaseParticipant(_three_phase.Bank):
+class _ThreePhaseParticipant(three_phase.Bank):
     """A three-phase commit participant that starts afresh for each transaction."""
 
     def on_prepare(self: Any, coordinator: str) -> Any:
-        return _three_phase.Bank.on_prepare(replace(self, state=_three_phase.IDLE), coordinator)
+        return three_phase.Bank.on_prepare(replace(self, state=three_phase.IDLE), coordinator)

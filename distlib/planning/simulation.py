@@ -21,6 +21,8 @@ from typing import Any, Literal, NamedTuple, TypeAlias
 import numpy as np
 from numpy.typing import NDArray
 
+from distlib.client import Answer, Request
+from distlib.consistency.voting import protocol as abd
 from distlib.mathematics.latency import Constant, Law
 from distlib.node import Map, Node
 from distlib.planning._network import most_specific, most_specific_pair
@@ -28,18 +30,15 @@ from distlib.planning._nodes import (
     _CLIENT,
     _INCREMENT,
     _NEVER,
-    _abd,
     _Client,
     _EtcdServer,
     _ParallelServer,
     _Prober,
     _raft_servers,
     _RegisterClient,
-    _requests,
     _Server,
     _ThreePhaseCoordinator,
     _ThreePhaseParticipant,
-    _two_phase,
     _TwoPhaseCoordinator,
 )
 from distlib.planning.availability import HOURS_PER_YEAR, _Component
@@ -48,6 +47,7 @@ from distlib.runtimes.faults import Crash, Fault, Link, Network, Partition
 from distlib.runtimes.simulator.simulation import simulate
 from distlib.runtimes.trace import Kind
 from distlib.runtimes.validation import require_count
+from distlib.transactions.two_phase_commit import protocol as two_phase
 
 _Floats: TypeAlias = NDArray[np.float64]
 _Nodes: TypeAlias = dict[str, Node[Any, Any]]
@@ -118,7 +118,7 @@ def simulate_etcd(
 
 
 def _increments(count: int) -> tuple[Any, ...]:
-    return tuple(_requests.Request(serial, _INCREMENT) for serial in range(1, count + 1))
+    return tuple(Request(serial, _INCREMENT) for serial in range(1, count + 1))
 
 
 def _refuse_service_time(system: Deployment, leader: str) -> None:
@@ -151,7 +151,7 @@ def simulate_quorum(
     def nodes(count: int, rng: np.random.Generator) -> _Nodes:
         operations = ("read" if operation == "read" else 1,) * count
         register_client = _RegisterClient(tuple(rule.names), 0, 0, operations, rule=rule)
-        return {**dict.fromkeys(system.replicas, _abd.Replica()), _CLIENT: register_client}
+        return {**dict.fromkeys(system.replicas, abd.Replica()), _CLIENT: register_client}
 
     return _latencies(system, nodes, network, _disks(system), samples, seed)
 
@@ -161,7 +161,7 @@ def simulate_two_phase_commit(
 ) -> _Floats:
     """Return the latencies, in seconds, of simulated transactions. Compare `Deployment.two_phase_commit_latency`."""
     return _atomic_commit(
-        system, client, coordinator, _TwoPhaseCoordinator, _two_phase.Bank(timeout=_NEVER), samples, seed
+        system, client, coordinator, _TwoPhaseCoordinator, two_phase.Bank(timeout=_NEVER), samples, seed
     )
 
 
@@ -197,7 +197,7 @@ def _atomic_commit(
     amounts = Map(dict.fromkeys(participants, 0))
 
     def nodes(count: int, rng: np.random.Generator) -> _Nodes:
-        transactions = tuple(_two_phase.Begin(f"t{number}", amounts) for number in range(count))
+        transactions = tuple(two_phase.Begin(f"t{number}", amounts) for number in range(count))
         return {
             **dict.fromkeys(system.replicas, participant),
             _COORDINATOR: make_coordinator(participants),
@@ -444,7 +444,7 @@ class _OutageExperiment:
         )
         answered = np.full(int(until / interval) + 2, math.inf)
         for event in run.trace.of(Kind.DELIVER):
-            if isinstance(event.value, _requests.Answer):
+            if isinstance(event.value, Answer):
                 answered[event.value.serial] = min(answered[event.value.serial], event.time_seconds)
         return [bool(answered[n] <= n * interval + deadline) for n in range(int((until - deadline) / interval))]
 
