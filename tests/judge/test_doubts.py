@@ -395,6 +395,17 @@ IN_DOUBT = {
     "a balance": (transactions("[:r :x 100] [:w :x 90]", "[:r :x 90]"), 1, {"--initial 100": 0, "--initial null": 1}),
     "two balances": (transactions("[:r :x 10] [:r :y 20]", "[:w :x 5]"), 1, {"--initial any": 0}),
     "a counter's start": (spans("value", "add,1", "read,101"), 3, {"--initial 100": 0, "--initial null": 1}),
+    "a counter's small start": (spans("value", "add,5", "read,8"), 3, {"--initial 3": 0, "--initial null": 1}),
+    "a start that is read during an add": (
+        "process,f,value,start,end\na,add,1,0,3\nb,read,100,1,2\nb,read,101,4,5",
+        3,
+        {"--initial 100": 0, "--initial null": 1},
+    ),
+    "one of two counters has a start": (
+        spans("key,value", "add,y,1", "read,x,10", "read,y,1"),
+        3,
+        {"--initial null": 1},
+    ),
     "a set's start": (spans("value", "read,[7]", "add,1"), 2, {"--initial '[7]'": 0, "--initial null": 1}),
     "equal totals": (
         results("add,1,1", "add,1,2", "add,1,2", "read,,3"),

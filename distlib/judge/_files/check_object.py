@@ -4,9 +4,11 @@ from __future__ import annotations
 
 import json
 from collections import defaultdict
-from collections.abc import Hashable, Sequence
+from collections.abc import Callable, Hashable, Sequence
 from dataclasses import replace
 from decimal import Decimal
+from itertools import chain
+from math import inf
 from shlex import quote
 from typing import Any, Final
 
@@ -22,6 +24,8 @@ from distlib.node import Outcome
 
 UNSTATED: Final = ...
 """The initial value if the user hasn't given one."""
+MOST_STARTS: Final = 50
+"""How many starts of a counter are tried. If there could be more, the user is asked."""
 
 
 def check_object(
@@ -34,10 +38,13 @@ def check_object(
     if kind == "register":
         operations = with_conditions(records, operations, choices)
     readings = with_returns(records, operations, kind, choices)
+    places: defaultdict[tuple[Hashable, ...], list[int]] = defaultdict(list)
+    for at, record in enumerate(records):
+        places[record.key].append(at)
 
-    def check(initial: Any) -> tuple[Verdict, list[Operation], str]:
+    def check(initial: Any, key: tuple[Hashable, ...] = ()) -> tuple[Verdict, list[Operation], str]:
         model, start = _model(kind, initial)
-        for reading in readings:
+        for reading in ([each[at] for at in places[key]] if key else each for each in readings):
             verdict = check_linearizable(reading, by_key(model) if records[0].key else model, budget)
             if verdict.answer == "linearizable":
                 break
@@ -46,6 +53,9 @@ def check_object(
     def passes(initial: Any) -> bool:
         return check(initial)[0].answer == "linearizable"
 
+    def fails(initial: Any, key: tuple[Hashable, ...]) -> bool:
+        return bool(check(initial, key)[0].conflict)
+
     if kind != "register" and initial is ANYTHING:
         initial = UNSTATED
     checked = check(initial)
@@ -53,12 +63,16 @@ def check_object(
         question = _doubt_initial_values(checked[0].witness, records)
         if question and not (passes(None) or passes(0) or choices.allows("initial", "any", question)):
             return check(None)
-    elif initial is UNSTATED and checked[0].conflict and (starts := _earlier_contents(records, kind)):
-        (value, line), *others = starts.items()
-        remedy = "begin the history with operations that fill each key" if others else initial_option([value])
-        question = f"line {line}: the {kind} may have started as {show(value)} ({remedy}), or not (--initial null)"
+    elif (
+        initial is UNSTATED and checked[0].conflict and (starts := _earlier_contents(records, kind, checked[0], fails))
+    ):
+        (value, line), *_ = starts
+        is_settled = value is not UNSTATED and passes(value)
+        remedy = initial_option([value]) if is_settled else "begin the history with operations that fill each key"
+        held = "with some contents" if value is UNSTATED else f"as {show(value)}"
+        question = f"line {line}: the {kind} may have started {held} ({remedy}), or not (--initial null)"
         if choices.allows("initial", "any", question):
-            return (Verdict("unknown", checked[0].history), *checked[1:]) if others else check(value)
+            return check(value) if is_settled else (Verdict("unknown", checked[0].history), *checked[1:])
     return checked
 
 
@@ -107,25 +121,53 @@ def _doubt_initial_values(witness: Sequence[Operation], records: Sequence[Record
     )
 
 
-def _earlier_contents(records: Sequence[Record], kind: str) -> dict[Any, int]:
-    """Return what first reads show a counter or a collection to have held before the history, with their lines."""
-    updates: defaultdict[Hashable, list[Record]] = defaultdict(list)
-    first_reads: dict[Hashable, Record] = {}
+def _earlier_contents(
+    records: Sequence[Record], kind: str, verdict: Verdict, fails: Callable[[Any, tuple[Hashable, ...]], bool]
+) -> list[tuple[Any, int]]:
+    """Return a start that may excuse each key that fails without one, and its line. Return none if a key has no excuse.
+
+    `fails` tells whether a key's history has a conflict after a given start.
+    """
+    of_key: defaultdict[tuple[Hashable, ...], list[Record]] = defaultdict(list)
     for record in records:
-        if record.f not in READS:
-            updates[record.key].append(record)
-        elif record.outcome is Outcome.OK:
-            first_reads.setdefault(record.key, record)
-    starts = {}
-    for key, adds in updates.items() if kind == "counter" else ():  # Without a read, the totals show the start.
-        totals = [add.got - add.asked for add in adds if isinstance(add.got, int | Decimal)]
-        if key not in first_reads and totals and min(map(abs, totals)) > sum(abs(add.asked) for add in adds):
-            starts[min(totals)] = adds[0].line
-    for key, read in first_reads.items():
-        before: Any = [one for one in updates[key] if one.invoked <= (read.completed or 0)]
-        # A total may also be far beyond anything that lost or repeated adds could explain.
-        if kind == "counter" and read.got and abs(read.got) > 2 * sum(abs(add.asked) for add in updates[key]):
-            starts[read.got - sum(add.asked for add in before if add.outcome is Outcome.OK)] = read.line
-        elif read.got and not before:
-            starts[(read.got,) if kind == "queue" else read.got] = read.line
-    return starts
+        of_key[record.key].append(record)
+    excuses = []
+    blamed = (verdict.key,) if records[0].key else ()
+    for key in chain([blamed], (key for key in of_key if key != blamed and fails(UNSTATED, key))):
+        own = of_key[key]
+        starts, line = _counter_starts(own) if kind == "counter" else _collection_starts(own, kind)
+        fitting = [UNSTATED] if len(starts) > MOST_STARTS else [start for start in starts if not fails(start, key)]
+        if not fitting:
+            return []
+        excuses.append((fitting[0], line))
+    return excuses
+
+
+def _collection_starts(records: Sequence[Record], kind: str) -> tuple[list[Any], int]:
+    """Return what a collection's first read shows if no update precedes it, and that read's line."""
+    read = next((one for one in records if one.f in READS and one.outcome is Outcome.OK), None)
+    if not read or not read.got or any(one.f not in READS and one.invoked <= (read.completed or 0) for one in records):
+        return [], 0
+    return [(read.got,) if kind == "queue" else read.got], read.line
+
+
+def _counter_starts(records: Sequence[Record]) -> tuple[list[Any], int]:
+    """Return the starts that fit the first total that was read, or else that an add returned, and that total's line.
+
+    A negative start would excuse any lost add, so it counts only if that total is negative too.
+    """
+    totals = [one for one in records if one.outcome is Outcome.OK and isinstance(one.got, int | Decimal)]
+    reads = [one for one in totals if one.f in READS]
+    first = min(reads or totals, key=lambda one: one.completed or inf, default=None)
+    if first is None:
+        return [], 0
+    starts = [first.got] if reads else [first.got - first.asked, first.got]  # An add returns the new total or the old.
+    for add in records:
+        if add.f in READS or add is first or add.outcome is Outcome.FAIL or add.invoked > (first.completed or inf):
+            continue
+        is_counted = add.outcome is Outcome.OK and add.completed is not None and add.completed < first.invoked
+        before = [start - add.asked for start in starts]
+        starts = before if is_counted or len(starts) > MOST_STARTS else [*dict.fromkeys(before + starts)]
+    if len(starts) > MOST_STARTS:
+        return starts, first.line
+    return [start for start in starts if start > 0 or (start and first.got < 0)], first.line
