@@ -63,10 +63,8 @@ def check_object(
         question = _doubt_initial_values(checked[0].witness, records)
         if question and not (passes(None) or passes(0) or choices.allows("initial", "any", question)):
             return check(None)
-    elif (
-        initial is UNSTATED and checked[0].conflict and (starts := _earlier_contents(records, kind, checked[0], fails))
-    ):
-        (value, line), *_ = starts
+    elif initial is UNSTATED and (starts := _earlier_contents(records, kind, checked[0], fails)):
+        value, line = starts[0]
         is_settled = value is not UNSTATED and passes(value)
         remedy = initial_option([value]) if is_settled else "begin the history with operations that fill each key"
         held = "with some contents" if value is UNSTATED else f"as {show(value)}"
@@ -126,8 +124,10 @@ def _earlier_contents(
 ) -> list[tuple[Any, int]]:
     """Return a start that may excuse each key that fails without one, and its line. Return none if a key has no excuse.
 
-    `fails` tells whether a key's history has a conflict after a given start.
+    `fails` tells whether a key's history has a conflict after a given start. A start is UNSTATED if too many fit.
     """
+    if not verdict.conflict:
+        return []
     of_key: defaultdict[tuple[Hashable, ...], list[Record]] = defaultdict(list)
     for record in records:
         of_key[record.key].append(record)
