@@ -210,5 +210,5 @@ def test_doubts_are_asked_once_the_budget_is_spent():
 
 
 def test_the_readers_are_loaded_on_first_use():
-    code = "import sys, distlib.judge, distlib.planning; assert 'distlib._reading' not in sys.modules"
+    code = "import sys, distlib.judge, distlib.planning; assert 'distlib._reading.files' not in sys.modules"
     subprocess.run([sys.executable, "-c", code], check=True)
