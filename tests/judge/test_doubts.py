@@ -401,7 +401,7 @@ IN_DOUBT = {
         3,
         {"--initial 100": 0, "--initial null": 1},
     ),
-    "one of two counters has a start": (
+    "one counter's start": (
         spans("key,value", "add,y,1", "read,x,10", "read,y,1"),
         3,
         {"--initial null": 1},

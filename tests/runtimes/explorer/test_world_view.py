@@ -36,6 +36,12 @@ def test_reading_the_history_turns_on_recording() -> None:
         assert list(found.violations["one writes"]) == list(asked.violations["one writes"])
 
 
+def test_copying_the_world_does_not_count_as_reading_its_history() -> None:
+    plain = explore(registers(1), messages="multiset")
+    copied = explore(registers(1), messages="multiset", always={"so": lambda world: not replace(world, saved={}).saved})
+    assert copied.states == plain.states < explore(registers(1), messages="multiset", record_history=True).states
+
+
 def test_a_copy_of_the_world_has_its_history() -> None:
     always = {"quiet": lambda world: not replace(world, saved={}).history}
     assert explore(registers(1), messages="multiset", always=always).verdict is Verdict.VIOLATED
