@@ -92,6 +92,7 @@ class _EtcdServer(_Server):
     def on_request(self, client: str, serial: int, operation: Any) -> Any:
         if self.role == raft.LEADER:
             return super().on_request(client, serial, operation)
+        assert self.voted_for is not None  # every server starts with its vote for the leader
         return self, (Send(self.voted_for, Request(serial, operation)),)
 
     def on_answer(self, leader: str, serial: int, result: Any) -> Any:
