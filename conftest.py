@@ -19,7 +19,7 @@ import pytest
 from jupyter_client.provisioning import local_provisioner
 from nbval.plugin import IPyNbCell, find_comment_markers
 
-from distlib import _routine
+from distlib._cells import routine
 from tools.outputs import Outputs, difference, without_kinds
 
 pytest_plugins = ["tests.chapters", "tests.house_style", "tests.cell_failures"]
@@ -42,7 +42,7 @@ class NotebookCell(IPyNbCell):
         """Return a replacement for a cell that nbval has collected."""
         # Stock nbval can't compare a row of folded ticks, and their tags tell it so. `tools.outputs` can.
         options = item.options
-        if _routine.TAG in item.cell.metadata.get("tags", ()) and not item.config.option.nbval_lax:
+        if routine.TAG in item.cell.metadata.get("tags", ()) and not item.config.option.nbval_lax:
             options = options | {"check": True} | dict(find_comment_markers(item.cell.source))
         return cls.from_parent(item.parent, name=item.name, cell_num=item.cell_num, cell=item.cell, options=options)
 

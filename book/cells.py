@@ -4,7 +4,7 @@ Python in the browser has only the standard library and this package. A page can
 histories, draw runs and simulate with constant message delays. Code that needs numpy runs only in a notebook, and the
 page tells the reader so. A page calls :func:`answer` and then :func:`look_back` to run a cell.
 
-Through `distlib._hooks`, this module caps the size of a search and keeps its latest result.
+Through `distlib._cells.hooks`, this module caps the size of a search and keeps its latest result.
 """
 
 from __future__ import annotations
@@ -29,9 +29,9 @@ from typing import Any
 
 from book.kernel.needs import statements, used
 from book.translation import in_its_language, words_of
-from distlib import _hooks, _listing
-from distlib._answer.answer import shortened
-from distlib._answer.time_limit import OutOfTime, time_limit
+from distlib._cells import hooks, listings
+from distlib._cells.answer.answer import shortened
+from distlib._cells.answer.time_limit import OutOfTime, time_limit
 from distlib.analysis.explore import OwnExploration, about
 from distlib.figures.figure import Shown, show, taken
 from distlib.figures.spacetime import spacetime
@@ -128,10 +128,10 @@ def _fractions_without_numpy(seed: int, *key: str) -> Callable[[], float]:
 def prepare() -> None:
     """Configure this interpreter for the browser. Call this before importing anything else from the package."""
     sys.meta_path.append(StandIns())
-    _hooks.EXPLORE.install(explore)
-    _hooks.RANDOM_FRACTIONS.install(_fractions_without_numpy)
+    hooks.EXPLORE.install(explore)
+    hooks.RANDOM_FRACTIONS.install(_fractions_without_numpy)
     if sys.platform == "emscripten":
-        _hooks.ALARM.install(lambda seconds: import_module("js").signalAfter(int(signal.SIGPROF), seconds))
+        hooks.ALARM.install(lambda seconds: import_module("js").signalAfter(int(signal.SIGPROF), seconds))
     exec(TAUGHT, {})
 
 
@@ -148,7 +148,7 @@ def rehearse() -> None:
                 with suppress(ImportError):  # The page will report that when the cell runs.
                     exec(ast.unparse(line), {})
     if page := next((page for page, cells in pages.items() if "explore(" in cells[0]["source"]), None):
-        with _hooks.ALARM.replaced_by(lambda seconds: None):  # A snapshot can't refer to the page's JavaScript.
+        with hooks.ALARM.replaced_by(lambda seconds: None):  # A snapshot can't refer to the page's JavaScript.
             answer(pages[page][0]["source"], page, 0)
     last.clear()
     words_of.cache_clear()
@@ -166,7 +166,7 @@ def answer(code: str, page: str, number: int) -> str:
         The chapter, such as "transactions/two_phase_commit", and the zero-based index among its editable cells.
     """
     above, original, after = _CONTEXT(_pages()[page][number])
-    _listing.enforce({})  # An edited listing counts only for the code that it came with.
+    listings.enforce({})  # An edited listing counts only for the code that it came with.
     linecache.cache[FILE] = len(code), None, code.splitlines(keepends=True), FILE  # so that errors quote the line
     reader = sys.modules["reader"] = ModuleType("reader")  # dataclasses look up the module that defines them
     before = TAUGHT + above
@@ -266,7 +266,7 @@ def _input(prompt: object = "") -> str:
 
 def _error(error: Any, file: str) -> str:
     """Format an error in the code that was compiled under the name `file`."""
-    if isinstance(error, _listing.ListingError):  # Its traceback ends at the listing's mark, which is never at fault.
+    if isinstance(error, listings.ListingError):  # Its traceback ends at the listing's mark, which is never at fault.
         return _refusal(str(error))
     said, line, steps = _explained(error, file)
     if isinstance(error, SyntaxError) and error.filename == file and error.lineno:

@@ -9,7 +9,7 @@ from __future__ import annotations
 from typing import Any, NamedTuple
 
 from book import cells
-from distlib import _hooks
+from distlib._cells import hooks
 from distlib.figures.spacetime import spacetime
 from distlib.runtimes.explorer.exploration import Exploration, explore
 from distlib.runtimes.trace import Trace
@@ -61,7 +61,7 @@ def _run(cell: tuple[str, str, int], **more: Any) -> tuple[list[Explored], Trace
             raise Drawn(run)
         return spacetime(run, *arguments, **options)
 
-    with _hooks.EXPLORE.replaced_by(explore_and_record), _hooks.SPACETIME.replaced_by(draw):
+    with hooks.EXPLORE.replaced_by(explore_and_record), hooks.SPACETIME.replaced_by(draw):
         try:
             cells.answer(*cell)
         except Drawn as drawn:

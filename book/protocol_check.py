@@ -4,7 +4,7 @@ Theory of operation
 -------------------
 `live/protocol.js` sends the text of the chapter's cells, with and without the edits. We run the checks below the first
 edit in the notebook's order, preceded by the edits and by the statements that either of them `needs`, and stop after
-the first cell that fails. `distlib._answer` explains the failure, as it does in a kernel.
+the first cell that fails. `distlib._cells.answer` explains the failure, as it does in a kernel.
 
 Nothing is undone afterwards. The page starts an interpreter for each check and uses it for nothing else, so an edit
 can't reach another cell or a later check, whatever it does and however the check ends.
@@ -31,11 +31,11 @@ from book.kernel.edits import books_code, changed_in, functions_of
 from book.kernel.needs import Statement, code_of, needs, statements, used
 from book.translation import in_its_language
 from distlib import claims
-from distlib._answer.answer import Answer, shortened
-from distlib._answer.check import Check
-from distlib._answer.teller import LABEL, SENTENCES
-from distlib._answer.time_limit import OutOfTime
-from distlib._listing import ListingError, mark_of
+from distlib._cells.answer.answer import Answer, shortened
+from distlib._cells.answer.check import Check
+from distlib._cells.answer.teller import LABEL, SENTENCES
+from distlib._cells.answer.time_limit import OutOfTime
+from distlib._cells.listings import ListingError, mark_of
 from distlib.figures.figure import inline, taken
 from distlib.figures.svg import escape
 

@@ -9,10 +9,11 @@ import pytest
 from jupyter_client.manager import start_new_kernel
 
 from book.translation import Words, for_answers, in_an_answer, in_html
-from distlib import _hooks, claim, explore, simulate, stress
-from distlib._answer import CARRY_ON, differences, time_limit
-from distlib._answer.check import Check
-from distlib._answer.sentences import _changes, _effect, _value
+from distlib import claim, explore, simulate, stress
+from distlib._cells import hooks
+from distlib._cells.answer import CARRY_ON, differences, time_limit
+from distlib._cells.answer.check import Check
+from distlib._cells.answer.sentences import _changes, _effect, _value
 from distlib.mathematics.latency import Constant
 from distlib.node import Complete, Map, Node, ReadClock, Save, Send, SetTimer, message
 from distlib.runtimes.faults import Crash, Link, Network
@@ -100,7 +101,7 @@ def answer_to(edit, cell, *, is_limited=False, notebook=NOTEBOOK):
     with in_force(edit):
         try:
             with (
-                _hooks.ALARM.replaced_by(lambda seconds: time_limit._alarm(seconds / 50)),
+                hooks.ALARM.replaced_by(lambda seconds: time_limit._alarm(seconds / 50)),
                 check.watching(is_limited=is_limited),
             ):
                 cell()

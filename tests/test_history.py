@@ -8,7 +8,7 @@ import pytest
 from tqdm import tqdm
 
 from book.kernel.history import History, RestartError
-from distlib import _listing
+from distlib._cells import listings
 from distlib.consistency import voting
 from tests.test_listing import CARELESS, IMPORTS, NEW, OLD, REPLICA, kept
 
@@ -35,7 +35,7 @@ def chapter():
     yield Chapter()
     random.setstate(of_python)
     np.random.set_state(of_numpy)
-    _listing.enforce({})
+    listings.enforce({})
 
 
 def test_a_run_resumes_from_the_first_changed_cell_and_forgets_the_later_names(chapter):

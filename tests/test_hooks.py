@@ -2,7 +2,8 @@
 
 import pytest
 
-from distlib import _hooks, explore
+from distlib import explore
+from distlib._cells import hooks
 from distlib.runtimes.explorer import exploration
 from tests.runtimes.simulator.scripted import scripted
 
@@ -17,13 +18,13 @@ def test_a_replacement_sees_each_call_of_explore_exactly_once(imported_earlier):
         calls.append(options)
         return exploration.explore(nodes, **options)
 
-    with _hooks.EXPLORE.replaced_by(record):
+    with hooks.EXPLORE.replaced_by(record):
         assert imported_earlier(NODES, crashes=1).states == 3
     assert calls == [{"crashes": 1}]
 
 
 def test_replacements_nest_and_can_be_suspended():
-    hook = _hooks.Hook()
+    hook = hooks.Hook()
     layers = hook.attach(lambda: ["original"])
     hook.install(lambda: ["installed", *layers()])
     with hook.replaced_by(lambda: ["temporary", *layers()]):
@@ -34,7 +35,7 @@ def test_replacements_nest_and_can_be_suspended():
 
 
 def test_a_replacement_that_raises_is_removed():
-    hook = _hooks.Hook()
+    hook = hooks.Hook()
     answer = hook.attach(lambda: 42)
     with pytest.raises(ZeroDivisionError), hook.replaced_by(lambda: 1 / 0):
         answer()

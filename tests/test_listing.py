@@ -13,8 +13,9 @@ import pytest
 
 from book import cells as sandbox
 from book.kernel.needs import code_of, needs
-from distlib import _listing, claim, claims, deploy, explain, explore, listing, stress
-from distlib._listing import ListingError, checksums, globals_in
+from distlib import claim, claims, deploy, explain, explore, listing, stress
+from distlib._cells import listings
+from distlib._cells.listings import ListingError, checksums, globals_in
 from distlib.consistency import consensus
 from distlib.consistency import voting as vote
 from distlib.consistency.voting import protocol
@@ -46,7 +47,7 @@ CARELESS = REPLICA.replace(VERSION_TEST, "")
 @pytest.fixture
 def names():
     yield {"__name__": "notebook", "listing": listing, "vote": vote, "consensus": consensus}
-    _listing.enforce({})
+    listings.enforce({})
 
 
 @pytest.fixture

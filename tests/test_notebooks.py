@@ -17,7 +17,7 @@ from typing import Any
 import pytest
 
 from book.titles import title_of
-from distlib import _routine
+from distlib._cells import routine
 from distlib.claims import MIME_TYPE
 from tests.book.page_rules import unnamed_pictures
 from tests.repository import NOTEBOOKS, ROOT, code_cells, read, require_none, short, source_of
@@ -70,7 +70,7 @@ def untitled_folds(notebook: dict[str, Any]) -> list[str]:
 def routine_faults(notebook: dict[str, Any]) -> list[str]:
     """Return the rows of routine checks whose one line would hide more than ticks, or would save nothing."""
     faults = []
-    for is_routine, cells in groupby(notebook["cells"], lambda cell: has_tag(cell, _routine.TAG)):
+    for is_routine, cells in groupby(notebook["cells"], lambda cell: has_tag(cell, routine.TAG)):
         if not is_routine:
             continue
         row = list(cells)
@@ -79,7 +79,7 @@ def routine_faults(notebook: dict[str, Any]) -> list[str]:
         if not all(has_tag(cell, "hide-input") for cell in row):
             faults.append(f"{name}: a cell lacks the tag `hide-input`")
         if not all(
-            MIME_TYPE in data and _routine.is_plain({"text/plain": "".join(data["text/plain"])}) for data in shown
+            MIME_TYPE in data and routine.is_plain({"text/plain": "".join(data["text/plain"])}) for data in shown
         ):
             faults.append(f"{name}: a warning or a result would be hidden")
         if len(shown) < 2:

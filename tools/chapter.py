@@ -44,7 +44,7 @@ from nbclient import NotebookClient
 from nbclient.exceptions import CellExecutionError, CellTimeoutError
 
 from book.checks import collapse, folded_cells
-from distlib import _routine
+from distlib._cells import routine
 from distlib._console import tolerate_any_encoding
 from tools._chapter.last_run import LastRun
 from tools._chapter.listings import UnlistableError, refresh
@@ -229,15 +229,15 @@ def canonical(notebook: nbformat.NotebookNode) -> str:
 
 def _fold_routine_ticks(cells: Sequence[nbformat.NotebookNode]) -> None:
     """Store the ticks of each row of `routine` cells as one line, which is how JupyterLab's kernel shows them."""
-    for is_routine, row in groupby(cells, lambda cell: _routine.TAG in cell.metadata.get("tags", ())):
+    for is_routine, row in groupby(cells, lambda cell: routine.TAG in cell.metadata.get("tags", ())):
         ticks = [each.data for cell in row for each in cell.get("outputs", ()) if EVIDENCE in each.get("data", ())]
         for tick in ticks:
             tick.pop("text/html", None)
-        _routine.fold([tick for tick in ticks if is_routine and _routine.is_plain(tick)])
+        routine.fold([tick for tick in ticks if is_routine and routine.is_plain(tick)])
     for cell in cells:
         # nbval doesn't send a cell's tags to the kernel, so it gets the ticks without their HTML.
         tags = cell.metadata.get("tags", [])
-        if _routine.TAG in tags and UNCOMPARED not in tags:
+        if routine.TAG in tags and UNCOMPARED not in tags:
             tags.append(UNCOMPARED)
 
 

@@ -15,7 +15,7 @@ from sphinx.writers.html5 import HTML5Translator
 
 from book._ext.fold_labels import statements
 from book._ext.folds import cells_in, listing_of
-from distlib._listing import mark_of
+from distlib._cells.listings import mark_of
 
 
 class EditableListing(nodes.literal_block):  # type: ignore[misc]  # docutils has no types

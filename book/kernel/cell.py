@@ -18,10 +18,11 @@ from typing import Any
 from book import cells as sandbox
 from book.kernel.edits import books_code, changed_in
 from book.kernel.history import History, RestartError
-from distlib import _hooks, _listing, claims, explore
-from distlib._answer.check import Check
-from distlib._answer.notebook import explaining
-from distlib._answer.time_limit import OutOfTime
+from distlib import claims, explore
+from distlib._cells import hooks, listings
+from distlib._cells.answer.check import Check
+from distlib._cells.answer.notebook import explaining
+from distlib._cells.answer.time_limit import OutOfTime
 from distlib.claims import HELD_IN_PRINT
 from distlib.figures.figure import Shown, taken
 from distlib.figures.interactive import Interactive
@@ -64,7 +65,7 @@ def prepare(page: str, language: str) -> None:
     with suppress(FileNotFoundError):  # Not every page is a notebook.
         for cell in json.loads((CHAPTERS / f"{page}.ipynb").read_bytes())["cells"]:
             claims.disagreements |= cell["metadata"].get("disagrees", {})
-    _hooks.PORTABLE_FIGURE.install(lambda html, _: html)  # The page would remove the script that unpacks a drawing.
+    hooks.PORTABLE_FIGURE.install(lambda html, _: html)  # The page would remove the script that unpacks a drawing.
     for module in ("scipy.stats", "distlib.figures.plot"):
         import_module(module)
     if language.startswith("zh"):
@@ -115,12 +116,12 @@ def _explaining(
     sources: Sequence[str], originals: Mapping[int, str], *, is_check: bool
 ) -> AbstractContextManager[Check | None]:
     """Explain the failure of a check, or of any cell while a listing is edited, as JupyterLab does."""
-    if not (is_check or _listing.edited()):
+    if not (is_check or listings.edited()):
         return nullcontext()
     names = IPython.get_ipython().user_ns
     versions = [(original, sources[number]) for number, original in originals.items() if number < len(sources)]
     edited = {name: _file_of(code) for original, code in versions for name in changed_in(original, code)}
-    edited = edited if is_check else _listing.edited()
+    edited = edited if is_check else listings.edited()
     return explaining(names, edited, partial(books_code, names, versions), is_check=is_check)
 
 
@@ -185,7 +186,7 @@ def _show(source: str, check: Check | None, *, draws: bool) -> None:
         return sandbox.last[0]
 
     sandbox.last.clear()
-    with _hooks.EXPLORE.replaced_by(remember):
+    with hooks.EXPLORE.replaced_by(remember):
         value = _execute(source)
     if value is not None:
         # A dial's widget draws one picture at a time, whereas its HTML would need all of them.

@@ -9,8 +9,8 @@ from types import CodeType
 from typing import Any
 
 from book.kernel.needs import statements
-from distlib import _listing
-from distlib._listing import checksums, functions_in
+from distlib._cells import listings
+from distlib._cells.listings import checksums, functions_in
 
 
 def changed_in(original: str, code: str) -> list[str]:
@@ -26,7 +26,7 @@ def functions_of(code: str) -> set[str]:
 @contextmanager
 def books_code(names: Mapping[str, Any], versions: Sequence[tuple[str, str]]) -> Iterator[None]:
     """Suspend the edits of listings, and of the functions that these (original, edited) cells define."""
-    with _listing.books_code(), ExitStack() as undo:
+    with listings.books_code(), ExitStack() as undo:
         for original, code in (cell for cell in versions if "@listing(" not in cell[0]):
             codes = [compile(original, "the book", "exec", dont_inherit=True)]
             for each in codes:
@@ -34,7 +34,7 @@ def books_code(names: Mapping[str, Any], versions: Sequence[tuple[str, str]]) ->
             for name in functions_of(original) & {*changed_in(original, code)}:
                 with suppress(AttributeError, KeyError, StopIteration, ValueError):  # It isn't a function in both.
                     owner, _, method = name.partition(".")
-                    mine = _listing._function_of(vars(names[owner])[method] if method else names[owner])
+                    mine = listings._function_of(vars(names[owner])[method] if method else names[owner])
                     undo.callback(setattr, mine, "__code__", mine.__code__)
                     mine.__code__ = next(each for each in codes if each.co_qualname == name)
         yield

@@ -24,9 +24,9 @@ import numpy as np
 from matplotlib.artist import Artist
 
 from book.kernel.libraries import Libraries
-from distlib import _listing
-from distlib._answer.teller import SENTENCES
-from distlib._hooks import Hook
+from distlib._cells import listings
+from distlib._cells.answer.teller import SENTENCES
+from distlib._cells.hooks import Hook
 from distlib.runtimes.explorer.verdict import Exploration
 from distlib.runtimes.run import Run
 from distlib.runtimes.trace import Trace
@@ -96,11 +96,11 @@ def _random_states() -> bytes:
 @contextmanager
 def _without_edits() -> Iterator[None]:
     """Undo the listings' edits for a moment, so that they don't look like changes that can't be undone."""
-    edits = _listing.enforce({})
+    edits = listings.enforce({})
     try:
         yield
     finally:
-        _listing.enforce(edits)
+        listings.enforce(edits)
 
 
 @dataclass(frozen=True)
@@ -111,7 +111,7 @@ class Checkpoint:
     fingerprint: object
     patches: object
     random_states: bytes | None
-    edits: _listing.Edits
+    edits: listings.Edits
     sentences: dict[str, Any] | None
 
     def restore_sentences(self) -> None:
@@ -158,7 +158,7 @@ class History:
             names, patches, states = dict(self._names), self._patches(), _random_states()
             used = None if states == self._unused_random_states else states
             sentences = dict(names[SENTENCES]) if type(names.get(SENTENCES)) is dict else None
-            edits = _listing._in_force
+            edits = listings._in_force
             self._checkpoints.append(Checkpoint(names, self._fingerprint(names), patches, used, edits, sentences))
         self._is_unfinished = True
         with self._libraries.watching_imports():
@@ -182,7 +182,7 @@ class History:
         checkpoint = self._checkpoints[number]
         self._is_unfinished = self._has_gone_back = True
         del self._checkpoints[number + 1 :], self.done[number:]
-        _listing.enforce(checkpoint.edits)
+        listings.enforce(checkpoint.edits)
         self._names.clear()
         self._names.update(checkpoint.names)
         if checkpoint.random_states:

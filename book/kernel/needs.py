@@ -18,7 +18,7 @@ from itertools import groupby
 from symtable import symtable
 from typing import NamedTuple
 
-from distlib._listing import checksums, globals_in, mark_of
+from distlib._cells.listings import checksums, globals_in, mark_of
 
 DEFINITIONS = (ast.FunctionDef, ast.AsyncFunctionDef, ast.ClassDef, ast.Lambda)
 MUTATORS = {"add", "append", "clear", "discard", "extend", "insert", "pop", "remove", "setdefault", "sort", "update"}

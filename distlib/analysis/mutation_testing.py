@@ -21,7 +21,7 @@ from operator import call
 from traceback import walk_tb
 from typing import Any, NamedTuple
 
-from distlib import _hooks
+from distlib._cells import hooks
 from distlib.analysis.effect_sites import OPTIONAL, Place, Places
 from distlib.analysis.mutants import LEFT_OUT, USELESS, _converted, _Mutant, altered, leaving_out, named
 from distlib.byzantine import Byzantine
@@ -139,7 +139,7 @@ class Omissions:
     __repr__ = __str__
 
 
-@_hooks.tidying_errors
+@hooks.tidying_errors
 def leave_out(nodes: Mapping[str, AnyNode], **options: Any) -> Omissions:
     """Run mutation testing on the claims: remove one effect at a time, and report the mutants that survive.
 
@@ -360,7 +360,7 @@ def _explore_variant(
     """Explore with some node classes replaced. A page must not mistake this for the exploration that its cell ran."""
     token = _diagnoses.set(False)
     try:
-        with _hooks.EXPLORE.suspended():
+        with hooks.EXPLORE.suspended():
             return explore(**_instead(others, nodes, **options))
     finally:
         _diagnoses.reset(token)

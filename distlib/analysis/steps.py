@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from distlib._hooks import tidying_errors
+from distlib._cells.hooks import tidying_errors
 from distlib.node import AnyNode, World
 from distlib.runtimes.explorer.exploration import Limit, explore
 

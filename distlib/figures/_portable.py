@@ -11,7 +11,7 @@ from __future__ import annotations
 import re
 from base64 import b64encode
 
-from distlib._hooks import PORTABLE_FIGURE
+from distlib._cells.hooks import PORTABLE_FIGURE
 
 MARGIN_PIXELS = 8
 DRAWING = re.compile(

@@ -41,7 +41,7 @@ from functools import cache, lru_cache
 from importlib import import_module
 from typing import Any
 
-from distlib._hooks import DIAL_FIGURE, DIAL_LABEL
+from distlib._cells.hooks import DIAL_FIGURE, DIAL_LABEL
 from distlib.figures._handles import handles_in
 from distlib.figures._variables import Variables
 from distlib.figures.figure import Figure, Frame, Shown, inline, resource, scroll_box, squeeze, stylesheet, taken

@@ -21,7 +21,7 @@ from dataclasses import replace
 from itertools import pairwise
 from typing import Any
 
-from distlib import _hooks
+from distlib._cells import hooks
 from distlib.figures import _spacetime_marks, _spacetime_words
 from distlib.figures._spacetime_marks import Excerpt
 from distlib.figures._spacetime_sheet import (
@@ -49,7 +49,7 @@ NARROWEST_GAP = 100.0  # pixels between lanes, below which they don't make way f
 STRETCHES = (1.0, 1.2, 1.5)
 
 
-@_hooks.SPACETIME.attach
+@hooks.SPACETIME.attach
 def spacetime(
     run: Any,
     caption: str,

@@ -167,7 +167,7 @@ def test_a_game_asks_for_a_renamed_class_back(packed: Path) -> None:
 
 
 def test_an_endless_loop_in_a_cell_is_stopped_at_its_line(packed: Path) -> None:
-    impatient = "from distlib._answer import time_limit\ntime_limit.SECONDS = time_limit.MOST_SECONDS = 0\nprint("
+    impatient = "from distlib._cells.answer import time_limit\ntime_limit.SECONDS = time_limit.MOST_SECONDS = 0\nprint("
     cell = "size = 3\nwhile True: pass", "transactions/two_phase_commit", 0
     (answer,) = answers(packed, cell, program=PAGE.replace("print(", impatient))
     assert answer.startswith("<pre>Line 2: while True: pass\nThe cell was stopped")

@@ -6,8 +6,9 @@ from functools import cache
 from unittest.mock import patch
 
 from book.kernel.needs import needs
-from distlib import _hooks, explore, stress
-from distlib._answer.teller import SENTENCES
+from distlib import explore, stress
+from distlib._cells import hooks
+from distlib._cells.answer.teller import SENTENCES
 from distlib.analysis._stress import counterexample, search
 from distlib.claims import MIME_TYPE
 from tests.compiling import with_source
@@ -152,7 +153,7 @@ def results_of(chapter, name, mistake, factor=1, namespace=None):
         return stress({name: converted(node, faulty) for name, node in nodes.items()}, runs=factor * runs, **options)
 
     with (
-        _hooks.EXPLORE.replaced_by(explore_with_mistake),
+        hooks.EXPLORE.replaced_by(explore_with_mistake),
         patch.object(search, "stress", stress_with_mistake),
         patch.object(counterexample, "SHRINKING_STEPS", 0),
         mistake.in_package(),

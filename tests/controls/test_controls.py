@@ -22,7 +22,7 @@ from importlib import import_module
 import pytest
 
 from distlib import claim
-from distlib._answer.teller import SENTENCES
+from distlib._cells.answer.teller import SENTENCES
 from tests.chapters import CHAPTERS, controls_path
 from tests.controls.mistakes import Edit, Mistake
 from tests.controls.notebook_claims import (

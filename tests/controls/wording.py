@@ -4,9 +4,9 @@ import sys
 
 import pytest
 
-from distlib import _hooks
-from distlib._answer.check import Check
-from distlib._answer.teller import SENTENCES, worded
+from distlib._cells import hooks
+from distlib._cells.answer.check import Check
+from distlib._cells.answer.teller import SENTENCES, worded
 from distlib.claims import MIME_TYPE
 from distlib.runtimes.run import InvariantViolated
 from tests.chapters import CHAPTERS
@@ -62,7 +62,7 @@ def failure_after(chapter, edit, position, words=None):
     *above, source = edit.in_cells(code_of(chapter))[: position + 1]
     check = Wording(words, lambda: vars(sys.modules["__main__"]))
     try:
-        with _hooks.EXPLORE.replaced_by(as_in_a_page), check.watching(is_limited=False):
+        with hooks.EXPLORE.replaced_by(as_in_a_page), check.watching(is_limited=False):
             try:
                 run_edited([*above, f"{USES_SENTENCES}\n{source}"], position)
             except InvariantViolated as error:

@@ -12,7 +12,8 @@ from unittest.mock import patch
 import pytest
 
 from book.kernel.needs import code_of, needs
-from distlib import _listing, claims
+from distlib import claims
+from distlib._cells import listings
 from distlib.figures.figure import taken
 from tests.chapters import experiments_path
 from tests.compiling import with_source
@@ -103,7 +104,7 @@ def run_edited(sources, edited, following=0):
     with as_for_a_reader, pytest.MonkeyPatch.context() as patches, taken(), ExitStack() as cleanup:
         patches.setitem(sys.modules, "__main__", notebook)
         patches.setattr(notebook, "display", print, raising=False)  # which IPython provides
-        cleanup.callback(_listing.enforce, {})
+        cleanup.callback(listings.enforce, {})
         for number, source in enumerate(sources):
             stream = output if number in shown else io.StringIO()
             with redirect_stdout(stream):

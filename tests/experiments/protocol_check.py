@@ -1,7 +1,8 @@
 """Edit a listing, and run a chapter only as far as its protocol check. `edit` would run every later claim too."""
 
 from book.cells import MOST_STATES
-from distlib import _hooks, explore
+from distlib import explore
+from distlib._cells import hooks
 from tests.experiments.editing import cells_of, run_edited
 from tests.repository import ROOT, code_cells, read
 
@@ -13,7 +14,7 @@ def check_after_edit(chapter, old, new):
     last = max(number for number, cell in enumerate(cells) if "protocol-check" in cell["metadata"].get("tags", ()))
     (edited,) = (number for number, source in enumerate(sources) if old in source)
     sources[edited] = sources[edited].replace(old, new)
-    with _hooks.EXPLORE.replaced_by(as_in_a_page):
+    with hooks.EXPLORE.replaced_by(as_in_a_page):
         return run_edited(sources[: last + 1], edited)
 
 

@@ -10,7 +10,7 @@ from itertools import groupby
 from typing import Any
 
 from book.kernel.needs import code_of, needs
-from distlib._listing import checksums, definition_of, functions_in, mark_of
+from distlib._cells.listings import checksums, definition_of, functions_in, mark_of
 
 TAG = "listing"
 MOST_COLUMNS = 92

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from importlib.resources import files
 
-from distlib._hooks import BOARD_FILE
+from distlib._cells.hooks import BOARD_FILE
 
 SCRIPTS = (
     *("words", "dom", "faces", "cast", "cards", "trays", "mail", "diagram", "steady", "todo", "ending", "view"),

@@ -8,7 +8,7 @@ from typing import Any
 from anywidget import AnyWidget
 from traitlets import Unicode
 
-from distlib._hooks import BOARD_SCENE
+from distlib._cells.hooks import BOARD_SCENE
 from distlib.browser._board import assets
 from distlib.browser._board.board import Board
 from distlib.browser._board.display import Display

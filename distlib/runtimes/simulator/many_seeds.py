@@ -14,7 +14,7 @@ from typing import TypeVar
 
 from tqdm import tqdm
 
-from distlib._listing import require_no_edits
+from distlib._cells.listings import require_no_edits
 
 T = TypeVar("T")
 

@@ -38,8 +38,8 @@ from operator import attrgetter
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Literal
 
+from distlib._cells.listings import require_no_edits
 from distlib._console import tolerate_any_encoding
-from distlib._listing import require_no_edits
 from distlib.node import Node, Outcome, require_nodes
 from distlib.runtimes.run import Run
 from distlib.runtimes.sockets import _spawning, _system

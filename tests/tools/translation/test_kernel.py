@@ -34,7 +34,7 @@ row, picture = Interactive(draw, dials, alt='A dial.', caption='A dial.').widget
 from distlib.figures.figure import Figure
 Figure('<svg viewBox="0 0 90 90"><text>in doubt</text></svg>', alt='in doubt', caption='A label.')""",
     "refusal": """\
-from distlib._listing import ListingError
+from distlib._cells.listings import ListingError
 get_ipython().showtraceback((ListingError, ListingError('in doubt'), None))""",
     "board": """\
 from distlib import board

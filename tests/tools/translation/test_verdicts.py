@@ -6,7 +6,7 @@ import pytest
 
 from book.translation import Words, in_html, in_lines
 from distlib import claims, explore
-from distlib._answer.check import Check
+from distlib._cells.answer.check import Check
 from distlib.runtimes.explorer.fault_model import Rules, briefly
 from distlib.transactions.two_phase_commit import Bank, banks
 from tools.translate import table_of

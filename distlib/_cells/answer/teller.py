@@ -13,10 +13,10 @@ from dataclasses import dataclass, field, replace
 from io import StringIO
 from typing import Any
 
-from distlib import _listing
-from distlib._answer.answer import Answer
-from distlib._answer.differences import BooksCode, Difference, attempt, differences, is_cut_short, prints
-from distlib._answer.sentences import introduced, told
+from distlib._cells import listings
+from distlib._cells.answer.answer import Answer
+from distlib._cells.answer.differences import BooksCode, Difference, attempt, differences, is_cut_short, prints
+from distlib._cells.answer.sentences import introduced, told
 from distlib.figures._marked_run import of_marked_run
 from distlib.runtimes._steps import listed
 from distlib.runtimes.trace import _STEPS, Event, Kind, Trace, _Mark
@@ -32,7 +32,7 @@ class Teller:
 
     names: Mapping[str, Any]
     edited: Mapping[str, str]
-    books_code: BooksCode = _listing.books_code
+    books_code: BooksCode = listings.books_code
     printed: StringIO = field(default_factory=StringIO)
     """What the handlers have printed, unless the cell is the reader's own."""
 

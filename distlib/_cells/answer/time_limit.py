@@ -12,7 +12,7 @@ from timeit import timeit
 from traceback import walk_stack
 from types import FrameType
 
-from distlib import _hooks
+from distlib._cells import hooks
 
 SECONDS, MOST_SECONDS = 10, 40
 
@@ -65,7 +65,7 @@ def _is_handler(frame: FrameType) -> bool:
     return frame.f_code.co_name.startswith("on_") and frame.f_code.co_varnames[:1] == ("self",)
 
 
-@_hooks.ALARM.attach
+@hooks.ALARM.attach
 def _alarm(seconds: float) -> None:
     """Send SIGPROF after this much processor time, or cancel the signal if that is 0."""
     if sys.platform != "emscripten":  # Its timers can't fire while Python is running.

@@ -9,12 +9,12 @@ from functools import partial
 from io import StringIO
 from typing import Any
 
-from distlib import _hooks
-from distlib._answer import errors
-from distlib._answer.answer import Answer
-from distlib._answer.searches import NO_RUN, counterexamples, of_search
-from distlib._answer.teller import Teller, marked
-from distlib._answer.time_limit import OutOfTime, time_limit
+from distlib._cells import hooks
+from distlib._cells.answer import errors
+from distlib._cells.answer.answer import Answer
+from distlib._cells.answer.searches import NO_RUN, counterexamples, of_search
+from distlib._cells.answer.teller import Teller, marked
+from distlib._cells.answer.time_limit import OutOfTime, time_limit
 from distlib.analysis._stress.search import stress
 from distlib.analysis.explore import explore
 from distlib.runtimes.explorer.state_space import EndlessResendsError
@@ -39,9 +39,9 @@ class Check(Teller):
         """Within a `with` block, let a claim that fails set `answer`, and go on. Limit a check's time and output."""
         quiet = redirect_stdout(self.printed) if is_limited else nullcontext()
         with ExitStack() as undo:
-            for hook, function in (_hooks.EXPLORE, explore), (_hooks.STRESS, stress), (_hooks.SIMULATE, simulate):
+            for hook, function in (hooks.EXPLORE, explore), (hooks.STRESS, stress), (hooks.SIMULATE, simulate):
                 undo.enter_context(hook.replaced_by(partial(self._call, quiet, function)))
-            undo.enter_context(_hooks.FAILED_CLAIM.replaced_by(self.fail))
+            undo.enter_context(hooks.FAILED_CLAIM.replaced_by(self.fail))
             if is_limited:
                 undo.enter_context(time_limit())
             yield

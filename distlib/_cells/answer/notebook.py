@@ -8,12 +8,12 @@ from typing import Any
 
 from IPython.display import display
 
-from distlib import _hooks, _listing
-from distlib._answer import CARRY_ON
-from distlib._answer.answer import folded_output, shortened
-from distlib._answer.check import Check
-from distlib._answer.differences import BooksCode
-from distlib._answer.time_limit import OutOfTime
+from distlib._cells import hooks, listings
+from distlib._cells.answer import CARRY_ON
+from distlib._cells.answer.answer import folded_output, shortened
+from distlib._cells.answer.check import Check
+from distlib._cells.answer.differences import BooksCode
+from distlib._cells.answer.time_limit import OutOfTime
 from distlib.figures.figure import Shown
 
 show: Any = display
@@ -23,7 +23,7 @@ show: Any = display
 def explaining(
     names: dict[str, Any],
     edited: Mapping[str, str],
-    books_code: BooksCode = _listing.books_code,
+    books_code: BooksCode = listings.books_code,
     *,
     is_check: bool,
     is_plain: bool = False,
@@ -51,7 +51,7 @@ def explaining(
             names["display"] = hold
         try:
             watching = check.watching(is_limited=is_check)
-            with watching, _hooks.FAILED_CLAIM.replaced_by(stop if is_plain else check.fail):
+            with watching, hooks.FAILED_CLAIM.replaced_by(stop if is_plain else check.fail):
                 yield check
         except BaseException as error:
             check.answer = check.answer or (check.explain(error) if is_check else None)
@@ -74,8 +74,8 @@ def explain_checks(shell: Any, is_plain: Callable[[], bool]) -> None:
         is_check = False
         with suppress(AttributeError, KeyError, TypeError):  # JupyterLab sends a cell's tags, but not all programs do.
             is_check = "protocol-check" in shell.kernel.get_parent()["metadata"]["tags"]
-        if is_check or _listing.edited():
-            cell.enter_context(explaining(shell.user_ns, _listing.edited(), is_check=is_check, is_plain=is_plain()))
+        if is_check or listings.edited():
+            cell.enter_context(explaining(shell.user_ns, listings.edited(), is_check=is_check, is_plain=is_plain()))
 
     def end(result: Any) -> None:
         error = result and result.error_in_exec

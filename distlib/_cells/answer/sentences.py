@@ -9,7 +9,7 @@ from dataclasses import fields, is_dataclass
 from enum import Enum
 from typing import Any
 
-from distlib._answer.differences import Difference, is_about_saving, losing_crash
+from distlib._cells.answer.differences import Difference, is_about_saving, losing_crash
 from distlib.figures._spacetime_marks import time_unit
 from distlib.figures.wording import words
 from distlib.node import (

@@ -9,11 +9,11 @@ from traceback import extract_tb, walk_tb
 from types import FrameType
 from typing import Any
 
-from distlib._answer.answer import Answer
-from distlib._answer.interrupted import rejected_return, run_so_far
-from distlib._answer.sentences import repetition
-from distlib._answer.teller import SO_FAR, Teller
-from distlib._answer.time_limit import OutOfTime
+from distlib._cells.answer.answer import Answer
+from distlib._cells.answer.interrupted import rejected_return, run_so_far
+from distlib._cells.answer.sentences import repetition
+from distlib._cells.answer.teller import SO_FAR, Teller
+from distlib._cells.answer.time_limit import OutOfTime
 from distlib.runtimes._library import in_library
 from distlib.runtimes._mistakes import _explained
 from distlib.runtimes.explorer.verdict import _failure

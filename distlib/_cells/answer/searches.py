@@ -6,9 +6,9 @@ from collections.abc import Callable, Mapping
 from dataclasses import replace
 from typing import Any
 
-from distlib._answer.answer import Answer
-from distlib._answer.differences import attempt, continued
-from distlib._answer.teller import Teller
+from distlib._cells.answer.answer import Answer
+from distlib._cells.answer.differences import attempt, continued
+from distlib._cells.answer.teller import Teller
 from distlib.analysis._stress.result import Findings
 from distlib.runtimes.explorer.verdict import Exploration
 from distlib.runtimes.trace import Trace, _failing
