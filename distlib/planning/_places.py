@@ -6,7 +6,7 @@ import re
 from collections.abc import Collection, Iterable
 from functools import lru_cache
 
-from distlib._reading.wording import closest
+from distlib.planning._wording import closest
 
 ANYWHERE = "client"
 """The name of a client that is in no particular place. It is always accepted."""

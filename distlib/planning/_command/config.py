@@ -6,7 +6,7 @@ import unicodedata
 from pathlib import Path
 
 from distlib._reading.quantities import SECONDS
-from distlib._reading.wording import shortened, suggestion
+from distlib._reading.wording import shortened
 from distlib.planning import _places, _units
 from distlib.planning._command import doubts, rates, toml
 from distlib.planning._command.doubts import Withheld
@@ -22,6 +22,7 @@ from distlib.planning._command.round_trips import (
 )
 from distlib.planning._command.toml import Entry
 from distlib.planning._network import Duration
+from distlib.planning._wording import suggestion
 from distlib.planning.availability import Failures
 from distlib.planning.deployment import Deployment
 from distlib.planning.latency import Latency, mixture

@@ -7,12 +7,12 @@ from itertools import combinations, product
 from typing import NamedTuple, NoReturn
 
 from distlib._reading import quantities
-from distlib._reading.wording import closest, suggestion
 from distlib.planning import _places, _units
 from distlib.planning._command.files import InputError
 from distlib.planning._command.matrix import MAX_ROUND_TRIP_SECONDS, Matrix, read_matrix
 from distlib.planning._command.toml import Entry, as_toml
 from distlib.planning._network import Duration, Pair, most_specific_pair
+from distlib.planning._wording import closest, suggestion
 from distlib.planning.latency import _fitted_gamma
 
 SETTINGS = ("local", "file", "unit")

@@ -16,8 +16,9 @@ from operator import getitem
 from pathlib import Path
 from typing import Any, TypeAlias, TypeVar
 
-from distlib._reading.wording import shortened, suggestion
+from distlib._reading.wording import shortened
 from distlib.planning._command.files import InputError, read_text
+from distlib.planning._wording import suggestion
 
 Keys: TypeAlias = tuple[str | int, ...]
 Result = TypeVar("Result")

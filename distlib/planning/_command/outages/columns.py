@@ -11,11 +11,12 @@ from distlib._reading.doubts import Doubt, Settings
 from distlib._reading.durations import read_duration, unit_in
 from distlib._reading.quantities import SECONDS
 from distlib._reading.times import TIME_OF_DAY, has_no_value, is_date
-from distlib._reading.wording import shortened, suggestion
+from distlib._reading.wording import shortened
 from distlib.planning._command.outages import headings, states
 from distlib.planning._command.outages.headings import best, core, fits, words
 from distlib.planning._command.outages.names import JOINS, SPLITS, is_host
 from distlib.planning._command.outages.sources import Table
+from distlib.planning._wording import suggestion
 
 Columns: TypeAlias = tuple[int, ...]
 Roles: TypeAlias = dict[str, Columns]
