@@ -12,7 +12,7 @@ from pathlib import Path
 
 from book.course import Course, course_of, twelve_weeks, whole_book
 from book.edition import CHAPTERS, ROOT, Edition, Page
-from tools._teach.topics import FINAL, MIDTERM, minutes_of, papers, sheets
+from book.question_bank.topics import FINAL, MIDTERM, minutes_of, papers, sheets
 
 PLACEHOLDER = re.compile(r"(?m)^\| *\{(weeks|lectures|exams|electives|topics)\} *\|.*\n")
 NOTHING = "\N{EN DASH}"

@@ -11,8 +11,8 @@ ROOT = Path(__file__).parents[1]
 
 
 def modules() -> list[Path]:
-    """Return the files of `cell_to_board` and of the puzzles' displays, with those of the game that they import."""
-    names = ["game.cell_to_board", *(f"{puzzles.package(name)}.display" for name in puzzles.NAMES)]
+    """Return the files of the puzzles' displays, with those of the game that they import."""
+    names = [f"{puzzles.package(name)}.display" for name in puzzles.NAMES]
     found: set[Path] = set()
     for name in names:
         path = _file_of(name)

@@ -42,7 +42,7 @@ contributors and Mozilla, under the Mozilla Public License 2.0: https://github.c
 They contain CPython 3.13, under the Python Software Foundation License: https://docs.python.org/3/license.html
 """
 IN_PAGES = (
-    "cells.py", "figure_to_game.py", "translation.py", "protocol_check.py",
+    "cells.py", "cell_to_board.py", "figure_to_game.py", "translation.py", "protocol_check.py",
     "kernel/__init__.py", "kernel/edits.py", "kernel/needs.py",
 )  # fmt: skip
 """The modules in `book/` that run in the pages."""

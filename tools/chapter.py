@@ -7,7 +7,7 @@ First, the cells that are tagged `listing` are rewritten from the library.
 
 The cells run in order in a fresh kernel, which starts in the notebook's directory as a reader's would. If a cell fails,
 we report its source and its error and leave the file unchanged. Otherwise the file is replaced atomically. Drawings are
-stored as images, which every viewer can show (see `tools.stored_figures`).
+stored as images, which every viewer can show (see `book.stored_figures`).
 
 Before saving, we remove or normalize the details that vary between runs of the same code: execution times, widget state
 and IDs (each figure has a static HTML fallback), the Python version, and the way streams were split into chunks. A cell
@@ -43,16 +43,16 @@ import nbformat
 from nbclient import NotebookClient
 from nbclient.exceptions import CellExecutionError, CellTimeoutError
 
+from book.bets import ASKED
 from book.checks import collapse, folded_cells
+from book.stored_figures import stored
 from distlib._cells import routine
 from distlib._console import tolerate_any_encoding
 from tools._chapter.last_run import LastRun
 from tools._chapter.listings import UnlistableError, refresh
 from tools._chapter.redirects import Redirects, write_redirects
 from tools._chapter.stale_numbers import stale_numbers
-from tools.bets import ASKED
 from tools.outputs import EVIDENCE, UNCOMPARED, WIDGET_VIEW, difference, is_folded
-from tools.stored_figures import stored
 
 __all__ = ["ChapterError", "canonical", "find", "main", "run"]
 

@@ -31,26 +31,26 @@ from typing import Any
 import nbformat
 from nbformat.sign import NotebookNotary
 
+from book.bets import ANSWER, HINT, SEQUEL, waiting
 from book.checks import collapse, folded_cells
+from book.contents import in_edition
 from book.edition import Edition, EditionError, Page, Part, all_pages
+from book.folded_answers import fold_answers
+from book.folded_outputs import fold_output
 from book.kernel import machine
 from book.neighbours import add_neighbours
+from book.stored_figures import stored
 from distlib._console import tolerate_any_encoding
 from distlib.figures._folding import SHOW
 from tools import chapter
-from tools._lab.folded_answers import fold_answers
-from tools._lab.folded_outputs import fold_output
 from tools._lab.links import link_to_cells, without_cell_links
 from tools._lab.old_workbooks import migrate, with_plain_folds
 from tools._lab.omitted_links import replace_links, without_omitted_links
 from tools._lab.originals import keep_original
 from tools._lab.pictures import attach_pictures
 from tools._lab.sections import sections_of, split_after_headings, split_at_headings
-from tools.bets import ANSWER, HINT, SEQUEL, waiting
 from tools.chapter import KERNEL, LANGUAGE
-from tools.contents import in_edition
 from tools.outputs import WIDGET_VIEW
-from tools.stored_figures import stored
 from tools.translate import SITE, table_of
 from tools.translation.kernel import START
 from tools.translation.segments import in_markdown

@@ -16,7 +16,7 @@ async function main() {
   python.unpackArchive(new Uint8Array(readFileSync(join(folder, "distlib.zip"))).buffer, "zip");
   const live = python.pyimport("book.cells");
   live.prepare();
-  for (const module of ["game.cell_to_board", "book.protocol_check"]) python.pyimport(module).destroy();
+  for (const module of ["book.cell_to_board", "book.protocol_check"]) python.pyimport(module).destroy();
   live.rehearse();
   live.destroy();
   writeFileSync(join(folder, "memory.gz"), gzipSync(python.makeMemorySnapshot()));

@@ -29,8 +29,8 @@ from itertools import groupby, zip_longest
 from pathlib import Path
 from typing import Any
 
+from book.stored_figures import FOLD, inlined, unfolded
 from distlib.figures._folding import SHOW, can_fold, folded
-from tools.stored_figures import FOLD, inlined, unfolded
 
 __all__ = ["EVIDENCE", "UNCOMPARED", "WIDGET_VIEW", "difference", "is_folded", "without_kinds"]
 

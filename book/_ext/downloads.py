@@ -12,10 +12,10 @@ from sphinx.application import Sphinx
 from book._ext.listed_pages import edition_of
 from book.cells import TAUGHT
 from book.checks import collapse, english_cells, folded_cells
+from book.folded_answers import fold_results
+from book.folded_outputs import fold_output
 from book.neighbours import add_neighbours
 from distlib.figures._folding import SHOW
-from tools._lab.folded_answers import fold_results
-from tools._lab.folded_outputs import fold_output
 
 NEEDS = """\
 *This notebook is a page of* Distributed Systems by Experiment. *It needs the `distlib` package that comes with the

@@ -12,7 +12,7 @@ from typing import Any
 from docutils import nodes
 from sphinx.application import Sphinx
 
-from tools.stored_figures import inlined
+from book.stored_figures import inlined
 
 INTERACT = re.compile(r"interactive\(children=")
 

@@ -15,8 +15,8 @@ from sphinx.config import Config
 from sphinx.environment import BuildEnvironment
 from sphinx.errors import ConfigError
 
+from book.contents import in_edition, sources_of
 from book.edition import Edition, EditionError, all_pages
-from tools.contents import in_edition, sources_of
 
 AFTER_THE_TOC_IS_READ = 901
 

@@ -13,8 +13,8 @@ from sphinx.application import Sphinx
 
 from book._ext.listed_pages import edition_of
 from book.checks import english_cells
+from book.contents import RULES
 from book.entries import is_listing
-from tools.contents import RULES
 
 PAGE = "book/revision"
 RELATIVE_LINK = re.compile(r"(?<=\]\()(?!\w+:)[^#)]*")

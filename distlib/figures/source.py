@@ -6,8 +6,8 @@ import ast
 import inspect
 import linecache
 import textwrap
-from collections.abc import Sequence
-from typing import TYPE_CHECKING, Any, NamedTuple
+from collections.abc import Mapping, Sequence
+from typing import Any, NamedTuple, Protocol
 
 from pygments import highlight
 from pygments.formatters import HtmlFormatter
@@ -16,8 +16,12 @@ from pygments.lexers import PythonLexer
 from distlib.figures.figure import Shown, inline, stylesheet
 from distlib.figures.svg import escape
 
-if TYPE_CHECKING:
-    from distlib.analysis.mutation_testing import Omissions
+
+class Omissions(Protocol):
+    """What a listing needs of the result of `leave_out`: whether a claim depends on each place in the source."""
+
+    @property
+    def places(self) -> Mapping[Any, bool]: ...
 
 
 class Source:

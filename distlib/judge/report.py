@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from math import inf
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from distlib.judge.history import History, Operation, in_columns, show
 from distlib.judge.linearizability import Verdict
@@ -71,12 +71,10 @@ class Judged:
         Transactions can be drawn only if they have an anomaly and known start times. Otherwise this raises a
         ValueError.
         """
-        from distlib.figures import histories
+        from distlib.judge._picture import operations
 
-        draw: Any = histories.operations
         verdict = self.verdict if isinstance(self.verdict, Verdict) else _as_history(self.verdict)
-        figure: Figure = draw(verdict, f"{self.about} Verdict: {verdict.answer}.")
-        return figure
+        return operations(verdict, f"{self.about} Verdict: {verdict.answer}.")
 
 
 def _writes_behind(verdict: Verdict) -> list[Operation]:

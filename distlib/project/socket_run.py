@@ -25,7 +25,7 @@ from types import ModuleType
 from typing import Any, NamedTuple
 
 from distlib._console import tolerate_any_encoding
-from distlib.figures.histories import operations
+from distlib.judge._picture import operations
 from distlib.judge.linearizability import check_linearizable
 from distlib.judge.objects import Model
 from distlib.node import Map

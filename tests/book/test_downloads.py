@@ -5,10 +5,10 @@ import pytest
 
 from book._ext.downloads import for_download
 from book.cells import TAUGHT
+from book.stored_figures import stored
 from distlib import dial
 from distlib.figures.figure import Figure, page
 from distlib.figures.svg import Drawing, text
-from tools.stored_figures import stored
 
 
 @pytest.mark.parametrize(("language", "advice"), [("en", "Run `make lab`"), ("zh_CN", "运行 `make lab BOOK=zh`")])

@@ -6,10 +6,10 @@ import re
 
 import pytest
 
+from book.contents import in_edition
 from book.edition import Edition, EditionError, all_pages
 from book.entries import is_listing, without_omitted
 from tests.repository import ROOT
-from tools.contents import in_edition
 
 LISTINGS = [page for page in all_pages() if is_listing(page.name)]
 

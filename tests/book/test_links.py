@@ -12,12 +12,12 @@ import pytest
 
 from book._ext.ledger import rows_of, says
 from book.anchors import destination, read_table
+from book.contents import with_chapters
 from book.edition import Edition, all_pages
 from tests.chapters import CHAPTERS
 from tests.promise import records
 from tests.repository import ROOT, read, source_of
 from tools._chapter.redirects import anchors_of
-from tools.contents import with_chapters
 
 PAGES = [f"chapters/{chapter}" for chapter in CHAPTERS]
 ORIGINS = [page.name for page in all_pages()]

@@ -8,13 +8,13 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Page, expect
 
+from book.cell_to_board import PUZZLE
 from distlib import explore
 from distlib.browser._board.display import Stake
 from distlib.browser._board.scene import pack
 from distlib.puzzles import puzzle
 from distlib.transactions.log_based import outbox
 from game import games
-from game.cell_to_board import PUZZLE
 from tests.book.playing import (
     SHORTEST,
     bet,

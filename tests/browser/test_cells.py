@@ -24,7 +24,7 @@ sys.path.insert(0, sys.argv[1])
 from book import cells
 cells.prepare()
 print(json.dumps([cells.answer(*asked) for asked in json.load(sys.stdin)]))"""
-BOARD = PAGE.replace("print(", "from game import cell_to_board\nprint(").replace("cells.answer", "cell_to_board.ask")
+BOARD = PAGE.replace("print(", "from book import cell_to_board\nprint(").replace("cells.answer", "cell_to_board.ask")
 
 
 @pytest.fixture(scope="module")

@@ -9,11 +9,10 @@ from types import SimpleNamespace
 
 import pytest
 
-from book import translation
+from book import cell_to_board, translation
 from book.translation import Words, in_html, in_its_language, in_lines
 from distlib.figures._wrapping import Block
 from distlib.planning._command import pictures
-from game import cell_to_board
 
 
 def test_a_label_of_several_lines_is_translated_whole_and_keeps_to_its_room() -> None:

@@ -15,11 +15,11 @@ import pytest
 from nbclient import NotebookClient
 
 import distlib
+from book.stored_figures import inlined, stored
 from distlib.figures.figure import Figure, Frame
 from distlib.figures.interactive import Dial, Interactive
 from distlib.figures.svg import Drawing, circle, path, text
 from tests.figures.test_figure import Balance
-from tools.stored_figures import inlined, stored
 
 WORDS = {"alt": "Two curves.", "caption": "They rise."}
 

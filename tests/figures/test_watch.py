@@ -5,11 +5,11 @@ import re
 import pytest
 from scipy import stats
 
+from book.stored_figures import inlined, stored
 from distlib import Dial
 from distlib.figures import svg
 from distlib.figures.watch import Run, Trials, Watch
 from tests.repository import NOTEBOOKS
-from tools.stored_figures import inlined, stored
 from tools.translate import PROGRAM, table_of
 from tools.translation.segments import Words, in_output
 

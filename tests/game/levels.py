@@ -2,7 +2,7 @@
 
 from functools import lru_cache
 
-from tools.bundle_levels import packed_levels, unpack
+from game.bundle_levels import packed_levels, unpack
 
 
 @lru_cache(maxsize=32)

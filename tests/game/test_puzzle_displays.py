@@ -10,13 +10,13 @@ from typing import NamedTuple
 
 import pytest
 
+from book.cell_to_board import PUZZLE
 from distlib.browser import game
 from distlib.browser._board import assets
 from distlib.browser._board.board import Board
 from distlib.browser._board.scene import Json
 from distlib.puzzles import PUZZLES, puzzle
 from game import games, puzzles
-from game.cell_to_board import PUZZLE
 from tests.game.levels import rounds
 from tests.repository import ROOT
 

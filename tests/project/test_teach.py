@@ -9,15 +9,15 @@ import pytest
 
 from book.course import course_of
 from book.edition import Edition, find_page
+from book.question_bank.calculations import CALCULATIONS
+from book.question_bank.questions import SITUATIONS, kinds, questions
+from book.question_bank.reasoning import REASONING
+from book.question_bank.topics import TOPICS, sheets
+from book.question_bank.traces import TRACES
 from distlib import __version__
 from tests.repository import ROOT
 from tools import teach
 from tools._teach import autograder
-from tools._teach.calculations import CALCULATIONS
-from tools._teach.questions import SITUATIONS, kinds, questions
-from tools._teach.reasoning import REASONING
-from tools._teach.topics import TOPICS, sheets
-from tools._teach.traces import TRACES
 
 FUNCTIONS = {"exp": math.exp, "sqrt": math.sqrt, "Φ": NormalDist().cdf}
 CHAPTERS = sorted({*CALCULATIONS, *SITUATIONS, *REASONING, *TRACES})

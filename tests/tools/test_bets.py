@@ -9,8 +9,8 @@ from pathlib import Path
 import nbformat
 import pytest
 
+from book.bets import ANSWER, SEQUEL, waiting
 from tests.repository import NOTEBOOKS, code_cells, read, short, source_of
-from tools.bets import ANSWER, SEQUEL, waiting
 from tools.lab import as_in_lab
 
 WITH_A_BET = [path for path in NOTEBOOKS if any("\nmy_bet = " in source_of(cell) for cell in code_cells(read(path)))]

@@ -6,11 +6,11 @@ import shutil
 
 import pytest
 
+from book import contents
 from book.anchors import destination
 from book.edition import Edition
 from tests.book.test_links import LINK, REDIRECTS, notebook_of, prose_of
 from tests.repository import ROOT
-from tools import contents
 from tools._chapter.redirects import anchors_of
 
 PAXOS = "      - file: chapters/consistency/paxos\n"

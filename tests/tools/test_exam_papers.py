@@ -12,13 +12,13 @@ from bs4 import BeautifulSoup
 
 from book.course import course_of, twelve_weeks
 from book.edition import Edition
+from book.question_bank.questions import questions
+from book.question_bank.topics import TOPICS
 from tests.courses import course_file
 from tools import teach
 from tools._teach.exams import exams
 from tools._teach.folder import update
 from tools._teach.printing import as_page, print_pages
-from tools._teach.questions import questions
-from tools._teach.topics import TOPICS
 
 COURSE = twelve_weeks(Edition())
 MIDTERM, FINAL = exams(7, COURSE)
@@ -181,7 +181,7 @@ def test_a_course_that_is_too_short_for_a_paper_gets_its_homework_and_the_remedy
 
 def test_the_exams_of_an_earlier_release_stay_as_they_are(run, tmp_path, monkeypatch):
     with monkeypatch.context() as earlier:
-        earlier.setattr("tools._teach.topics.TOPICS", [topic for topic in TOPICS if topic.title != "Failover"])
+        earlier.setattr("book.question_bank.topics.TOPICS", [topic for topic in TOPICS if topic.title != "Failover"])
         earlier.setattr(teach, "print_pages", lambda folder: (folder / "final.pdf").write_bytes(b"%PDF"))
         run(tmp_path)
     before = exam_files(tmp_path)

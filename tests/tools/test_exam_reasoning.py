@@ -7,7 +7,7 @@ from random import Random
 import networkx as nx
 import pytest
 
-from tools._teach import reasoning as exam
+from book.question_bank import reasoning as exam
 
 
 @pytest.fixture(params=[range(10), pytest.param(range(10, 100), marks=pytest.mark.slow)], ids=["sample", "sweep"])

@@ -6,8 +6,8 @@ import pytest
 
 from book.course import course_of
 from book.edition import CHAPTERS, Edition
+from book.question_bank.topics import TOPICS, minutes_of, papers, sheets
 from tests.courses import course_file
-from tools._teach.topics import TOPICS, minutes_of, papers, sheets
 
 EXAMINABLE = [*dict.fromkeys(topic.page.removeprefix(CHAPTERS) for topic in TOPICS)]
 

@@ -7,6 +7,17 @@ from dataclasses import dataclass, replace
 from itertools import permutations
 from random import Random
 
+from book.question_bank.traces import (
+    floodset,
+    hold_back,
+    ntp,
+    optimistic,
+    quorums,
+    retries,
+    ricart_agrawala,
+    ring,
+    snapshot,
+)
 from distlib import node
 from distlib.caching.distribution import placement
 from distlib.consistency.timestamps.ntp import ClockSample
@@ -14,7 +25,6 @@ from distlib.consistency.voting.protocol import Client, Replica, Version
 from distlib.judge import Operation, check_linearizable, register
 from tests.repository import ROOT, source_of
 from tests.tools.test_exam_reasoning import rows
-from tools._teach.traces import floodset, hold_back, ntp, optimistic, quorums, retries, ricart_agrawala, ring, snapshot
 
 
 def drawn(kind):

@@ -9,11 +9,11 @@ from markdown_it import MarkdownIt
 from nbformat.sign import NotebookNotary
 from nbformat.v4 import new_code_cell, new_markdown_cell, new_notebook
 
+from book.stored_figures import inlined
 from tests.promise.records import PROMISES, read
 from tools._lab.links import ANCHORS
 from tools._lab.old_workbooks import migrate, myst_in, with_plain_folds
 from tools.lab import bring_up_to_date
-from tools.stored_figures import inlined
 
 OLD = "````{admonition} Solutions\n:class: dropdown\n\n1. $\\frac12$\n\n```python\nx\n```\n````"
 NEW = "<details>\n<summary>Solutions</summary>\n\n1. $\\frac12$\n\n```python\nx\n```\n\n</details>"

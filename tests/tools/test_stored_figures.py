@@ -8,14 +8,14 @@ import nbformat
 from bs4 import BeautifulSoup
 
 from book._ext.page_scripts import drawn_places
+from book.folded_outputs import fold_output
+from book.stored_figures import inlined, rewritten, stored
 from distlib import dial
 from distlib.figures.figure import Figure, stylesheet
 from distlib.figures.svg import Drawing, text
 from distlib.figures.table import matrix
 from tests.repository import NOTEBOOKS, code_cells, read, short
-from tools._lab.folded_outputs import fold_output
 from tools.outputs import difference
-from tools.stored_figures import inlined, rewritten, stored
 from tools.translation.segments import in_notebook
 
 

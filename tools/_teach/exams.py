@@ -8,11 +8,11 @@ from typing import NamedTuple
 from zlib import crc32
 
 from book.course import Course
+from book.question_bank.markdown import bullets, table
+from book.question_bank.marking import FOLLOW_THROUGH, ROUNDING, Question, totals
+from book.question_bank.questions import questions
+from book.question_bank.topics import MIDTERM, Topic, papers
 from distlib import __version__
-from tools._teach.markdown import bullets, table
-from tools._teach.marking import FOLLOW_THROUGH, ROUNDING, Question, totals
-from tools._teach.questions import questions
-from tools._teach.topics import MIDTERM, Topic, papers
 
 INSTRUCTIONS = (
     "Answer every question, on separate sheets. Put your name on each sheet, and number your answers.",

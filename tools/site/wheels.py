@@ -110,7 +110,7 @@ def book_wheel(folder: Path) -> Path:
     release, path = f"{name}-{version(name)}", folder / "book.zip"
     with ZipFile(path, "w", ZIP_DEFLATED, strict_timestamps=False) as wheel, TemporaryDirectory() as place:
         tools = [file for file in source_files(ROOT) if file.match("*.py") and file.is_relative_to(ROOT / "tools")]
-        for file in (*ROOT.glob("distlib/**/*"), *tools, ROOT / "book/translation.py"):
+        for file in (*ROOT.glob("distlib/**/*"), *tools, ROOT / "book/translation.py", ROOT / "book/stored_figures.py"):
             if file.suffix in (".py", ".js", ".css"):
                 wheel.write(file, file.relative_to(ROOT))
         wheel.write(ROOT / "LICENSE-TEXT", "distlib/computing/partitioning/LICENSE-TEXT")  # a word count's input

@@ -11,8 +11,8 @@ from book.translation import FIELD, Pattern
 from distlib.browser._board import displays
 from distlib.browser._board.scene import translated
 from game import puzzles, stories
+from game.bundle_levels import packed_levels, unpack
 from game.replays import REPLAYS
-from tools.bundle_levels import packed_levels, unpack
 from tools.translation.segments import Finder, hints
 
 _MOVE_KEY = re.compile(r"(deliver|lose) [\w{}]+>|timer \{[A-Z]+\}|\w+\(sender ")

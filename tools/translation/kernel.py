@@ -12,11 +12,11 @@ import sys
 from pathlib import Path
 from typing import Any
 
+from book.stored_figures import rewritten
 from book.translation import Say, Words, in_lines
 from distlib._cells.hooks import BOARD_FILE, BOARD_SCENE, DIAL_FIGURE, DIAL_LABEL
 from distlib.browser._board.scene import translated
 from distlib.figures.interactive import Interactive
-from tools.stored_figures import rewritten
 from tools.translation.segments import in_output
 
 START = """\

@@ -26,8 +26,8 @@ from typing import Any, NamedTuple
 
 from docutils.nodes import make_id
 
+from book.stored_figures import inlined, stored
 from book.translation import _BETWEEN_SENTENCES, FIELD, HAN, Pattern, Say, Words, general, in_html, in_lines
-from tools.stored_figures import inlined, stored
 
 EVIDENCE = "application/vnd.distlib.evidence+json"
 FENCE = re.compile(r"(\s*)(`{3,}|~{3,}|:{3,}|\$\$)(?:(\{[\w:-]+\})\s*)?(.*)")

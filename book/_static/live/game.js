@@ -12,7 +12,7 @@ book.game = (() => {
         while (book.python.isBusy) await idle();
         const timer = setTimeout(() => (stop.hidden = false), PATIENCE_MILLISECONDS);
         try {
-          const found = JSON.parse(await book.python.ask("game.cell_to_board.ask", [code, book.page, number, question, run, isDrawn], { owner }));
+          const found = JSON.parse(await book.python.ask("book.cell_to_board.ask", [code, book.page, number, question, run, isDrawn], { owner }));
           if (found.error) throw new Error(found.error);
           return found;
         } finally {

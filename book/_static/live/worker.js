@@ -64,7 +64,7 @@ const alarmFor = (python) => (signal, seconds) => {
 onmessage = async ({ data, ports: [page] }) => {
   let python;
   let ahead; // the call that was made in advance, and its answer
-  /* Call a function in book.cells, or in any module if the name is qualified: "game.cell_to_board.ask". */
+  /* Call a function in book.cells, or in any module if the name is qualified: "book.cell_to_board.ask". */
   const call = (name, values) => {
     const [, module = "book.cells", said] = name.match(/^(?:(.+)\.)?(\w+)$/);
     return python.pyimport(module)[said](...values);

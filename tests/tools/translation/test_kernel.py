@@ -7,8 +7,8 @@ import nbformat
 import pytest
 from nbclient import NotebookClient
 
+from book.stored_figures import inlined
 from tests.repository import ROOT
-from tools.stored_figures import inlined
 from tools.translation.kernel import START
 
 CELLS = {

@@ -16,13 +16,13 @@ from importlib import import_module
 from random import Random
 from typing import Any
 
+from book.question_bank.marking import Scheme
 from distlib.exercise import unproved
 from distlib.project._exams import Variant, variants
 from distlib.project.exam import SUBJECTS, Server, ten
 from distlib.project.grader._trace_text import trace_text
 from distlib.runtimes.explorer.exploration import explore
 from distlib.runtimes.trace import Trace
-from tools._teach.marking import Scheme
 
 OWN_LISTS = ("failover", "two_phase_commit")
 # Every sheet has at least three faulty servers, so these marks don't reveal how many there are.

@@ -7,13 +7,13 @@ from collections.abc import Sequence
 from itertools import takewhile
 from typing import Any
 
+from book.bets import ASKED, BET
 from book.checks import COLLAPSED
-from tools._lab.folded_outputs import fold
-from tools.bets import ASKED, BET
+from book.folded_outputs import fold
 
 
 def fold_answers(cells: Sequence[Any], output_label: str) -> None:
-    """Put the text and the outputs below each heading that `tools.bets.waiting` added in closed ``<details>``."""
+    """Put the text and the outputs below each heading that `book.bets.waiting` added in closed ``<details>``."""
     for place, heading in enumerate(cells):
         if not (re.fullmatch(r"bet-\d+", heading.id) and heading.metadata.get(COLLAPSED)):
             continue

@@ -61,7 +61,7 @@ def _filled(edition: Edition, name: str, text: str) -> str:
     if name not in (COVER, MAP):
         return text
     if (place := (GRID if name == COVER else TABLE).search(text)) is None:
-        raise ValueError(f"{name} has no place for its list of chapters where `tools/contents.py` looks for one")
+        raise ValueError(f"{name} has no place for its list of chapters where `book/contents.py` looks for one")
     if name == MAP:
         listed = place[0] + "".join(_row(edition, page) for page in edition.chapters if _is_mapped(page))
     else:

@@ -8,6 +8,7 @@ from random import Random
 
 import networkx as nx
 
+from book.question_bank.markdown import bullets, table
 from distlib.foundations.consistency_models import (
     _legal_order,
     _program_order,
@@ -16,7 +17,6 @@ from distlib.foundations.consistency_models import (
     strongest_model,
 )
 from distlib.judge import Operation, by_key, check_linearizable, register
-from tools._teach.markdown import bullets, table
 
 NODES = "ABC"
 MODELS = {

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from random import Random
 
-from tools._teach.markdown import bullets, table
-from tools._teach.marking import Scheme
+from book.question_bank.markdown import bullets, table
+from book.question_bank.marking import Scheme
 
 READERS = ("Ann", "Bob", "Cat")
 SIZES = [(n, w) for n in range(5, 10) for w in range(3, n) if 2 * w != n + 1 and (n, w) != (7, 5)]

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from random import Random
 
+from book.question_bank.markdown import bullets, table
+from book.question_bank.marking import Scheme
 from distlib.consistency.timestamps.ntp import ClockSample
-from tools._teach.markdown import bullets, table
-from tools._teach.marking import Scheme
 
 SCHEME = Scheme(
     10,

@@ -6,8 +6,8 @@ from collections.abc import Callable, Mapping, Sequence
 from random import Random
 from typing import NamedTuple
 
+from book.question_bank.markdown import table
 from distlib import __version__
-from tools._teach.markdown import table
 
 FOLLOW_THROUGH = "Penalize a slip once, and give the later marks if the work follows from it."
 ROUNDING = "Round only your results, to three significant figures."

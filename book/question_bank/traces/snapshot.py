@@ -8,9 +8,9 @@ from itertools import permutations
 from random import Random
 from typing import Any
 
+from book.question_bank.markdown import bullets, table
+from book.question_bank.marking import Scheme
 from distlib.fault_tolerance.checkpointing.protocol import Branch, Marker
-from tools._teach.markdown import bullets, table
-from tools._teach.marking import Scheme
 
 BRANCHES = "ABC"
 CHANNELS = [*permutations(BRANCHES, 2)]

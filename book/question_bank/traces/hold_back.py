@@ -6,10 +6,10 @@ from collections.abc import Iterable, Sequence
 from itertools import pairwise
 from random import Random
 
+from book.question_bank.markdown import bullets, table
+from book.question_bank.marking import Scheme
 from distlib.consistency.broadcast.protocol import CausalMember, FifoMember, Member, Post
 from distlib.node import Map
-from tools._teach.markdown import bullets, table
-from tools._teach.marking import Scheme
 
 SENDERS = ("Ann", "Bob", "Cat")
 SCHEME = Scheme(

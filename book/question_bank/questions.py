@@ -7,15 +7,15 @@ from functools import partial
 from random import Random
 
 from book.lectures.models import model_of
+from book.question_bank.calculations import CALCULATIONS, Calculation
+from book.question_bank.markdown import bullets
+from book.question_bank.marking import Kind, Question, Scheme
+from book.question_bank.reasoning import REASONING, voters_for
+from book.question_bank.traces import TRACES
 from distlib.caching.distribution import chord as _chord
 from distlib.consistency.broadcast.clocks import Event, lamport_times, vector_times
 from distlib.consistency.paxos.protocol import Proposer
 from distlib.node import Map
-from tools._teach.calculations import CALCULATIONS, Calculation
-from tools._teach.markdown import bullets
-from tools._teach.marking import Kind, Question, Scheme
-from tools._teach.reasoning import REASONING, voters_for
-from tools._teach.traces import TRACES
 
 
 def questions(chapter: str, seed: int) -> Iterator[Question]:

@@ -6,8 +6,8 @@ from collections.abc import Sequence
 from random import Random
 from typing import NamedTuple
 
-from tools._teach.markdown import bullets, table
-from tools._teach.marking import Scheme
+from book.question_bank.markdown import bullets, table
+from book.question_bank.marking import Scheme
 
 CLIENTS = ("Ann", "Bob", "Cat")
 REQUEST_LOST, REPLY_LOST, ANSWERED = "but it is lost", "but the reply is lost", "and gets the reply"

@@ -9,8 +9,8 @@ from xml.etree import ElementTree
 
 import pytest
 
-from distlib.figures.histories import draw_history
 from distlib.figures.svg import Drawing, text_width
+from distlib.judge._picture import draw_history
 from distlib.judge.linearizability import History, Operation, check_linearizable, register
 from distlib.node import Complete, Invoke, Outcome
 

@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Mapping
 from random import Random
 
+from book.question_bank.markdown import bullets, table
+from book.question_bank.marking import Scheme
 from distlib.foundations.floodset import FloodSet, floodset
 from distlib.foundations.rounds import CrashSchedule, run_rounds
-from tools._teach.markdown import bullets, table
-from tools._teach.marking import Scheme
 
 NODES = "abcde"
 SCHEME = Scheme(

@@ -9,9 +9,9 @@ from typing import NamedTuple
 
 import networkx as nx
 
+from book.question_bank.markdown import bullets
+from book.question_bank.marking import Scheme
 from distlib.transactions.isolation.protocol import Begin, Commit, Database, Optimistic, Read, Session, Snapshot, Write
-from tools._teach.markdown import bullets
-from tools._teach.marking import Scheme
 
 SCHEME = Scheme(
     8,

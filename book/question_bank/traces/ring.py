@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from random import Random
 
+from book.question_bank.markdown import bullets, table
+from book.question_bank.marking import Scheme
 from distlib.caching.distribution.chord import successor_of
-from tools._teach.markdown import bullets, table
-from tools._teach.marking import Scheme
 
 Ring = Mapping[int, str]
 """The server of each virtual node, by its position."""

@@ -1,4 +1,4 @@
-"""Compute the games' levels, and store them in `game/levels`: ``python -m tools.bundle_levels GAME...``.
+"""Compute the games' levels, and store them in `game/levels`: ``python -m game.bundle_levels GAME...``.
 
 Computing every scene takes longer than building the pages, so the levels are committed, as the notebooks' outputs are.
 The build only reads them, and a test compares them with what the code computes. ``make levels`` refreshes them all.

@@ -6,8 +6,8 @@ from typing import Any
 
 import nbformat
 
+from book.stored_figures import unfolded
 from distlib.figures._folding import SHOW, TAG, can_fold, folded
-from tools.stored_figures import unfolded
 
 
 def fold_output(cell: Any, label: str = SHOW) -> None:

@@ -8,8 +8,18 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from tools._teach.marking import Kind
-from tools._teach.traces import floodset, hold_back, ntp, optimistic, quorums, retries, ricart_agrawala, ring, snapshot
+from book.question_bank.marking import Kind
+from book.question_bank.traces import (
+    floodset,
+    hold_back,
+    ntp,
+    optimistic,
+    quorums,
+    retries,
+    ricart_agrawala,
+    ring,
+    snapshot,
+)
 
 TRACES: Mapping[str, Kind] = {
     "background": Kind(retries.draw, retries.SCHEME),

@@ -8,8 +8,8 @@ from typing import NamedTuple
 
 from book.course import Course
 from book.edition import CHAPTERS
-from tools._teach.marking import Kind
-from tools._teach.questions import kinds
+from book.question_bank.marking import Kind
+from book.question_bank.questions import kinds
 
 MIDTERM, FINAL = "midterm", "final"
 LEAST_MINUTES = 30

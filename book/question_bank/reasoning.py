@@ -13,13 +13,13 @@ from typing import Any
 
 import networkx as nx
 
+from book.question_bank.histories import which_models
+from book.question_bank.markdown import bullets, table
+from book.question_bank.marking import Kind, Scheme
 from distlib.consistency.broadcast.clocks import Event, Vector, consistent_cuts
 from distlib.consistency.consensus import protocol as _raft
 from distlib.file_systems.gossip.crdts import OrSet, Tag
 from distlib.transactions.isolation.schedules import precedence_graph, serial_orders
-from tools._teach.histories import which_models
-from tools._teach.markdown import bullets, table
-from tools._teach.marking import Kind, Scheme
 
 NODES = "ABC"
 

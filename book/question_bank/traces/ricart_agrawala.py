@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Mapping
 from random import Random
 
+from book.question_bank.markdown import bullets, table
+from book.question_bank.marking import Scheme
 from distlib.consistency.leader_election.mutual_exclusion import RicartAgrawala
 from distlib.node import Send, Step
-from tools._teach.markdown import bullets, table
-from tools._teach.marking import Scheme
 
 SCHEME = Scheme(
     8,

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any, NamedTuple
 
+from book.question_bank.marking import Scheme
 from distlib.mathematics.latency import Constant
-from tools._teach.marking import Scheme
 
 
 class Calculation(NamedTuple):

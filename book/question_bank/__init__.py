@@ -1,0 +1,1 @@
+"""The questions of the homework sheets and exams, with their marking schemes. `tools.teach` prints them."""
