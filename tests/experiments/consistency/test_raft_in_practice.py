@@ -4,13 +4,12 @@ from dataclasses import dataclass, replace
 
 import pytest
 
-from distlib import Timing, explore
 from distlib.client import Request
 from distlib.consistency import consensus
 from distlib.consistency.consensus.members import Configuration
-from distlib.consistency.consensus.reads import Confirmed
 from distlib.consistency.consensus.snapshots import Snapshot
-from distlib.node import ReadClock, Send, SetTimer
+from distlib.node import Send
+from tests.experiments.consistency.raft_by_hand import ask, deliver, started, time_out
 from tests.experiments.editing import edit, experiment
 
 CHAPTER = "consistency/raft_in_practice"
@@ -50,45 +49,6 @@ def test_on_a_busy_cluster_the_server_in_the_middle_can_end_the_duel():
 def test_the_finished_server_survives_a_request_to_swap_or_to_add_first(changes):
     outcome = edit(CHAPTER, "replace_s5(CheckQuorumServer, *two_steps)", f"replace_s5(CheckQuorumServer, {changes})")
     assert outcome.text.splitlines() == ["Ann has to wait", "Bob gets number 2"]
-
-
-def test_read_index_is_as_fast_as_confirmation_alone_and_survives_the_partition():
-    outcome = edit(CHAPTER, "compare_reads(ConfirmingReader)", "compare_reads(consensus.ReadingServer)")
-    assert "ReadingServer 4 ms 2 yes" in " ".join(outcome.text.split())
-
-
-def deliver(nodes, sender, effects, among):
-    """Deliver messages among the named servers until none is left, and return all that were sent."""
-    sent = [(sender, each) for each in effects if isinstance(each, Send)]
-    for source, send in sent:
-        if send.target in among.split():
-            nodes[send.target], more = nodes[send.target].on_message(source, send.message)
-            sent += [(send.target, each) for each in more if isinstance(each, Send)]
-    return [send for _, send in sent]
-
-
-def time_out(nodes, among, times=1):
-    """Fire the timer of the first server in `among`."""
-    name, sent = among.split()[0], []
-    for _ in range(times):
-        nodes[name], effects = nodes[name].on_timer("timeout")
-        sent += deliver(nodes, name, effects, among)
-    return sent
-
-
-def ask(nodes, client, among, operation=("add", 1)):
-    """Send a request to the first server in `among`, and return its result, if any."""
-    sent = deliver(nodes, client, [Send(among.split()[0], Request(1, operation))], among)
-    return next((each.message.result for each in sent if each.target == client), None)
-
-
-def started(count, server, **options):
-    """Return a cluster that s1 leads, and one more server that waits to be added."""
-    newcomer = f"s{count + 1}"
-    nodes = consensus.servers(count, server, **options) | {newcomer: server(newcomer, (), **options)}
-    nodes = {name: node.on_start(None)[0] for name, node in nodes.items()}
-    time_out(nodes, " ".join(nodes))
-    return nodes
 
 
 class CountsOwnPreVote(consensus.MemberServer):
@@ -224,57 +184,3 @@ def test_a_snapshot_must_hold_the_configuration_as_of_its_last_entry(saves_lates
     time_out(nodes, "s3 s4 s5", times=2)
     time_out(nodes, "s1 s2", times=2)
     assert [ask(nodes, "ann", "s3 s4 s5"), ask(nodes, "bob", "s1 s2")] == [4, 4 if saves_latest else None]
-
-
-class CountsAnyConfirmation(consensus.ReadingServer):
-    def on_confirmed(self, server, term, client, serial):
-        return super().on_confirmed(server, term, *next(iter(self.reads), (client, serial)))
-
-
-@pytest.mark.parametrize(("server", "result"), [(CountsAnyConfirmation, 1), (consensus.ReadingServer, None)])
-def test_a_confirmation_counts_only_for_the_read_that_asked_for_it(server, result):
-    nodes = started(3, server)
-    ask(nodes, "a", "s1 s2 s3")
-    assert ask(nodes, "cat", "s1 s2", ("add", 0)) == 1
-    time_out(nodes, "s2 s3")
-    assert ask(nodes, "ann", "s2 s3") == 2
-    ask(nodes, "bob", "s1", ("add", 0))
-    sent = deliver(nodes, "s2", [Send("s1", Confirmed(1, "cat", 1))], "s1")
-    assert next((each.message.result for each in sent if each.target == "bob"), None) == result
-
-
-def test_a_leader_must_not_renew_its_lease_after_starting_a_transfer():
-    chapter = edit(CHAPTER, "(longest - 0.00001), 0.15, drift=0.05, pause=1)", "(0.135), 0.15, drift=0)")
-    ack, read = chapter["Ack"](), chapter["Read"]()
-
-    @dataclass(frozen=True)
-    class Leader(chapter["ClockCheckingLeader"]):
-        renews: bool = False
-
-        def on_ack(self, follower):
-            node, _ = super().on_ack(follower)
-            return node, (SetTimer("transfer", (0, 0.05)),) if self.state == "waiting" else ()
-
-        def on_timer(self, name):
-            transfer = Send("successor", "take over")
-            if self.renews:
-                return replace(self, state="waiting", renews=False), (transfer, ReadClock("heartbeat"))
-            return replace(self, state="expired"), (transfer,)
-
-    class Follower(consensus.Gone):
-        def on_message(self, source, message):
-            if source == "successor":  # a transfer overrides the promise
-                return consensus.Gone(), (Send(source, "vote"),)
-            return self, (Send(source, ack),)
-
-    class Successor(consensus.Gone):
-        def on_message(self, source, message):
-            return self, (Send("follower", "vote?") if source == "leader" else Send("leader", read),)
-
-    def is_safe(renews):
-        nodes = {"leader": Leader(0.135, renews=renews), "follower": Follower(), "successor": Successor()}
-        fresh = {"no stale read": lambda world: world.nodes["leader"].state != "answered"}
-        return explore(nodes, always=fresh, messages="multiset", timing=Timing(delay=(0, 0.02)))
-
-    assert is_safe(renews=True).violations
-    assert is_safe(renews=False)

@@ -1,7 +1,7 @@
 """The controls of `chapters/consistency/raft_in_practice.ipynb`."""
 
-from distlib.consistency.consensus import MemberServer, ReadingServer, SnapshotServer
-from tests.controls.mistakes import Edit, Patch, Swap
+from distlib.consistency.consensus import MemberServer, SnapshotServer
+from tests.controls.mistakes import Edit, Patch
 
 CONTROLS = {
     "minority-times-out": [
@@ -47,19 +47,6 @@ CONTROLS = {
         Patch(SnapshotServer.on_install_snapshot, "self.has(place)", "False", breaks="entries kept"),
         Patch(SnapshotServer.on_install_snapshot, "place.index > self.commit_index", "True", breaks="entries kept"),
     ],
-    "read-index": [
-        Patch(ReadingServer.on_request, " or last.place.term != self.term", "", breaks="no stale read"),
-        Patch(ReadingServer.on_confirmed, "not self.is_majority(confirmed)", "False", breaks="no stale read"),
-    ],
-    "second-read": [
-        # A confirmation of a client's earlier read counts for its latest one.
-        Patch(
-            ReadingServer.on_confirmed,
-            "read = client, serial",
-            "client, serial = read = max([(client, serial), *(each for each in self.reads if each[0] == client)])",
-            breaks="reads are confirmed",
-        ),
-    ],
     "repeated-snapshot": [
         # A snapshot that the follower already has goes unacknowledged.
         Patch(
@@ -68,21 +55,6 @@ CONTROLS = {
             'else:\n            return node, (SetTimer("timeout", self.election_timeout),)\n        answer = Send(',
             breaks="a new write succeeds",
         ),
-    ],
-    "lease": [
-        Edit('if self.state == "promised":', "if False:", breaks="no stale read"),
-        Edit('state: str = "waiting"', 'state: str = "leased"', breaks="no stale read"),
-        Edit('if self.state == "voted":', "if False:", breaks="no stale read"),
-        Edit(
-            '== "waiting" else self), ()',
-            '== "waiting" else self), (SetTimer("lease", self.lease),)',
-            breaks="no stale read",
-        ),
-        Edit("=check(Leader(longest - 0.00001)", "=check(Leader(longest + 0.00001)", breaks="no stale read"),
-    ],
-    "lease-pause": [
-        Swap("ClockCheckingLeader", "Leader", breaks="no stale read"),
-        Edit("if now < self.expires:", "if True:", breaks="no stale read"),
     ],
     "join": [
         Patch(MemberServer.on_request, "len(changed) > 1 or ", "", breaks="any winner is safe"),
@@ -96,12 +68,6 @@ CONTROLS = {
         Edit("node.heard | {server}", "node.heard", breaks="stays in office"),
     ],
     "restarts": [
-        Patch(
-            ReadingServer.on_confirmed,
-            "read = client, serial",
-            "client, serial = read = min(self.reads, default=(client, serial))",
-            breaks="confirmations are real",
-        ),
         Patch(SnapshotServer.on_start, "node.begin_with(*node.log)", "node", breaks="logs are compact"),
         Patch(SnapshotServer.begin_with, ", machine=first.machine", "", breaks="same state"),
         Patch(SnapshotServer.on_install_snapshot, "term, node.commit_index", "term, 0", breaks="all caught up"),
@@ -117,11 +83,4 @@ EDITS = {
     "a dead leader is replaced despite lost pre-votes": [Edit("has_leader=False, ", "")],
     "a fourth server joins": [Edit("and not is_open", "and is_open")],
     "logs shrink, and a follower catches up": [Edit("if index < self.log[0].place.index:", "if False:")],
-    "two of three servers read from memory": [
-        Edit("reads=self.reads | {read: confirmed}", "reads=self.reads"),
-        Edit("or operation != READ ", ""),
-    ],
-    "a lone server reads from memory": [Edit("for peer in self.peers), *answers)", "for peer in self.peers),)")],
-    "a leader with a timer answers during its lease": [Edit('(expiry, Send("follower", Heartbeat()))', "(expiry,)")],
-    "a leader with a clock answers during its lease": [Edit("expires=now + self.lease", "expires=now")],
 }
