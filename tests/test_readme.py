@@ -37,7 +37,8 @@ def test_the_readme_example_gives_its_output(example: str) -> None:
 
 @pytest.mark.parametrize("page", PAGES, ids=lambda page: page.name)
 def test_links_on_the_front_pages_resolve(page: Path) -> None:
-    links = re.findall(r"\]\(([^)#:]+)\)", page.read_text(encoding="utf-8"))
+    without_code = re.sub(r"`[^`\n]+`", "", page.read_text(encoding="utf-8"))
+    links = re.findall(r"\]\(([^)#:]+)\)", without_code)
     assert links
     assert [link for link in links if not (page.parent / link).exists()] == []
 
@@ -46,7 +47,7 @@ def test_links_on_the_front_pages_resolve(page: Path) -> None:
 def test_commands_of_the_front_pages_exist(page: Path) -> None:
     text = page.read_text(encoding="utf-8")
     commands = set(re.findall(r"(?:^\$ make|`make|make\.py) ([a-z-]+)", text, flags=re.MULTILINE))
-    assert commands
+    assert commands or page.parent.name == "docs"  # A guide needn't name any.
     assert commands <= set(make.TASKS)
 
 
