@@ -35,7 +35,7 @@ def test_each_model_cell_is_compared_with_an_independent_result(page):
     sources = [python_of(cell) for cell in cells_of(page, "hide-input")]
     compared = {name for source in sources if "assert_allclose(" in source for name in used(source)}
     alone = [cell["id"] for cell in cells_of(page, "model") if not assignments(python_of(cell))[0] & compared]
-    assert not alone, f"Compare the models in {alone} with `assert_allclose`, as docs/writing_a_chapter.md describes."
+    assert not alone, f"Compare the models in {alone} with `assert_allclose` (see docs/checking_a_chapter.md)."
 
 
 CHANGING_METHODS = {"add", "append", "clear", "extend", "insert", "pop", "remove", "setdefault", "sort", "update"}

@@ -131,7 +131,10 @@ def _choose(exam: str, course: Course, earlier: Sequence[Topic]) -> list[Topic]:
 
     shortest, longest = USUAL_MINUTES[exam]
     while minutes_of(chosen) < shortest:
-        if not (spare := [topic for topic in possible if topic.title not in {other.title for other in chosen}]):
+        spare = [topic for topic in possible if topic.title not in {other.title for other in chosen}]
+        if minutes_of(chosen) >= LEAST_MINUTES:  # A short paper is better than the midterm over again.
+            spare = [topic for topic in spare if topic not in earlier]
+        if not spare:
             break
         chosen.append(min(spare, key=redundancy))
     while minutes_of(chosen) > longest:

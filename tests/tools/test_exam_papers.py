@@ -58,6 +58,14 @@ def test_a_seed_gives_the_papers_and_keys_that_it_gave_in_the_last_release(weeks
     assert crc32(re.sub(r"version [\d.]+", "", text).encode()) == checksum
 
 
+def test_a_short_courses_final_is_not_filled_up_with_the_midterms_questions(tmp_path):
+    weeks = ["background", "consistency/timestamps", "consistency/voting", "fault_tolerance/failover"]
+    course = course_file(tmp_path, *weeks, "transactions/two_phase_commit", "caching/coherence")
+    midterm, final = exams(7, course_of(Edition(course)))
+    repeated = [topic for topic in final.topics if topic in midterm.topics]
+    assert all("final" in topic.first_choice_of for topic in repeated)
+
+
 def test_the_seed_fixes_the_papers():
     assert exams(7, COURSE) == [MIDTERM, FINAL]
     assert exams(8, COURSE)[1].paper() != FINAL.paper()
