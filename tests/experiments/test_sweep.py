@@ -4,8 +4,8 @@ The variations come from the parameters in the cell's first paragraph. Each numb
 each distribution is also given a heavy tail and made constant, `loss_probability` becomes 5 %, and any other parameter
 takes the example in its comment. For `faults` that is a crash, and the same node is also paused.
 
-The cell's metadata lists the variations whose results differ from the model, or for which it has no value, and gives
-the reason for each::
+The cell's metadata lists the settings whose results differ from the model, or for which it has no value, and gives the
+reason that a reader is told. These are tried too::
 
     "disagrees": {"loss_probability = 0.05": "The model assumes that no message is lost."}
 """
@@ -70,7 +70,7 @@ def all_cases():
     for chapter in NAMES:
         sources, tagged = cells_of(chapter)
         cases += [(chapter, which, *each) for which, cell in enumerate(tagged) for each in variations(sources[cell])]
-    return cases
+    return cases + sorted(EXPECTED - {*cases})
 
 
 CASES = all_cases()
@@ -94,11 +94,11 @@ def test_an_experiment_begins_with_one_parameter_on_each_line(chapter):
 
 
 @pytest.mark.parametrize("chapter", NAMES)
-def test_every_expected_disagreement_is_a_variation(chapter):
-    stale = [case for case in EXPECTED - {*CASES} if case[0] == chapter]
-    assert not stale, (
-        f"Remove these from `disagrees`, because the sweep doesn't try them: {[case[2:] for case in stale]}"
-    )
+def test_every_expected_disagreement_sets_a_parameter(chapter):
+    sources, tagged = cells_of(chapter)
+    listed = [case[1:3] for case in EXPECTED if case[0] == chapter]
+    stale = [name for which, name in listed if name not in parameters(sources[tagged[which]])]
+    assert not stale, f"Remove these from `disagrees`, because the experiment has no such parameters: {stale}"
 
 
 @pytest.mark.sweep
