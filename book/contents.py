@@ -35,7 +35,8 @@ def in_edition(edition: Edition, name: str, text: str) -> str:
     notebook = json.loads(text)
     for cell in notebook["cells"]:
         if cell["cell_type"] == "markdown":
-            cell["source"] = without_omitted(edition, page, "".join(cell["source"])).rstrip().splitlines(keepends=True)
+            kept = without_omitted(edition, page, "".join(cell["source"]), by_line=True)
+            cell["source"] = kept.rstrip().splitlines(keepends=True)
     notebook["cells"] = [cell for cell in notebook["cells"] if cell["source"]]
     return json.dumps(notebook, ensure_ascii=False, indent=1) + "\n"
 

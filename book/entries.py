@@ -5,6 +5,9 @@ omits all the chapters that it links to. In an entry that links to no chapter, t
 also stays if a chapter of the edition uses it. A list, a table or a section that loses all its entries goes too. Only
 whole entries are dropped, so the rest can still be translated.
 
+A notebook's prose isn't wrapped, so there each line of a paragraph is an entry. A line with neither a link nor a
+comment, such as an introduction, stays as long as its paragraph does.
+
 A comment in an entry, or in a section's heading, changes the rule. It names pages as `_toc.yml` does:
 
 ==========================  ============================================================================================
@@ -12,8 +15,8 @@ A comment in an entry, or in a section's heading, changes the rule. It names pag
 `<!-- needs a b -->`        It stays only if the edition has all of these pages.
 `<!-- in this order -->`    It stays only if the edition has every page that it links to, in the order of the links.
 `<!-- always -->`           It stays in every edition.
-`<!-- continues -->`        It goes if the paragraph before it does.
-`<!-- otherwise -->`        It is an alternative to the paragraphs before it, and appears only if they go.
+`<!-- continues -->`        It goes if the entry before it does.
+`<!-- otherwise -->`        It is an alternative to the entries before it, and appears only if they go.
 `<!-- if empty -->`         It replaces the whole page below the title, if no entry is left.
 ==========================  ============================================================================================
 """
@@ -62,11 +65,11 @@ def without_rules(text: str) -> str:
     return RULE.sub("", text)
 
 
-def without_omitted(edition: Edition, page: str, text: str) -> str:
+def without_omitted(edition: Edition, page: str, text: str, *, by_line: bool = False) -> str:
     """Return some Markdown of a page such as "book/glossary", with only the entries that the edition needs."""
     lines = text.splitlines(keepends=True)
     selection = _Selection(edition, page, lines)
-    kept = "".join(lines[number] for number in selection.kept_lines(_outline(lines)))
+    kept = "".join(lines[number] for number in selection.kept_lines(_outline(lines, by_line)))
     return _renumbered(without_rules(kept))
 
 
@@ -79,7 +82,7 @@ def _renumbered(text: str) -> str:
     return "".join(lines)
 
 
-def _outline(lines: list[str]) -> Block:
+def _outline(lines: list[str], by_line: bool) -> Block:
     """Return a text's blocks, nested by their headings. Each includes its label, and the blank lines after it."""
     nodes = SyntaxTreeNode(PARSER.parse("".join(lines))).children
     nodes = [node for node in nodes if not LABEL.fullmatch("".join(lines[slice(*_span(node))]).strip())]
@@ -93,7 +96,7 @@ def _outline(lines: list[str]) -> Block:
             enclosing[-1].parts.append(section := Block(node.tag, start, len(lines)))
             enclosing.append(section)
         else:
-            enclosing[-1].parts.append(Block(node.type, start, end, list(_entries_in(node, lines))))
+            enclosing[-1].parts.append(Block(node.type, start, end, list(_entries_in(node, lines, by_line))))
     return enclosing[0]
 
 
@@ -102,14 +105,16 @@ def _span(node: SyntaxTreeNode) -> tuple[int, int]:
     return node.map
 
 
-def _entries_in(node: SyntaxTreeNode, lines: list[str]) -> Iterator[Block]:
-    """Yield the items of a list, the rows of a table or the terms of a glossary."""
+def _entries_in(node: SyntaxTreeNode, lines: list[str], by_line: bool) -> Iterator[Block]:
+    """Yield the items of a list, the rows of a table, the lines of a paragraph or the terms of a glossary."""
     first, end = _span(node)
     if node.type in ("bullet_list", "ordered_list"):
         for start, stop in map(_span, node.children):
             yield Block("item", start, stop if lines[stop - 1].strip() else stop - 1)
     elif node.type == "table":
         yield from (Block("item", row, row + 1) for row in range(first + 2, end))
+    elif node.type == "paragraph" and by_line and end - first > 1:
+        yield from (Block("line", line, line + 1) for line in range(first, end))
     elif node.type == "fence" and node.info == "{glossary}":
         starts = [first + 1, *(number + 1 for number in range(first, end) if not lines[number].strip())]
         yield from (Block("term", start, stop) for start, stop in pairwise([*starts, end - 1]))

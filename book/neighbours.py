@@ -1,6 +1,7 @@
 """Tell a notebook's reader which chapters it builds on, and pose the bet of the chapter that comes next.
 
-Both depend on the edition, so no notebook stores them. The pages, the downloads and the workbook all add them here.
+*Summary* also gets the *Three lines to remember* of each chapter that it doesn't mention. All of this depends on the
+edition, so no notebook stores it. The pages, the downloads and the workbook all add it here.
 """
 
 from __future__ import annotations
@@ -15,28 +16,35 @@ from nbformat.v4 import new_markdown_cell
 
 from book.checks import LISTING_OR_HEADING
 from book.edition import Edition, Page
+from book.entries import without_omitted
 
 MARKS = {"builds-on": '<small class="builds-on">', "next-bet": '<span class="next-bet">'}
 """The tag that each paragraph begins with, by the class that the paragraph has in a built page."""
 BUILDS_ON = {"en": "{mark}Builds on: {chapters}</small>", "zh": "{mark}先修章节：{chapters}</small>"}
+OMITTED = {"en": " (not in this edition)", "zh": "（本版未收录）"}
 NEXT_BET = {
     "en": "{mark}**The next bet.**</span> {bet} Write down a number before you turn to {chapter}.",
     "zh": "{mark}**下一题**。</span>{bet}先写下一个数，再去看“{chapter}”。",
 }
 SUMMARY = ("## Three lines to remember", "## 记住三句话")
+THREE_LINES = re.compile(rf"(?ms)^(?:{'|'.join(SUMMARY)})[^\n]*\n(.*?)(?=^#+ |\Z)")
+CLOSING_CHAPTER = "chapters/summary"
+MORE = {"en": "## More to remember", "zh": "## 还要记住的"}
 RELATIVE_LINK = re.compile(r"(?<=\]\()([\w./-]*)(?=(?:#[\w-]+)?\))")
 
 
 def add_neighbours(cells: MutableSequence[Any], name: str, edition: Edition, language: str = "en") -> None:
-    """Add both paragraphs to the cells of a page such as "chapters/tools". The language is "en", "zh" or "zh_CN".
+    """Add the paragraphs to the cells of a page such as "chapters/tools". The language is "en", "zh" or "zh_CN".
 
     The first goes below the title, and the second ends *Three lines to remember*. Every cell keeps its position and
     its ID. A notebook without that section gets one more cell, at its end.
     """
-    builds_on, bet = paragraphs(name, edition, language)
+    builds_on, bet, more = paragraphs(name, edition, language)
     headings = _headings(cells)
     if builds_on and (title := next((found for found in headings if found[1][2].startswith("# ")), None)):
         _insert(cells[title[0]], title[1].end(), builds_on)
+    if more:
+        cells.append(new_markdown_cell(more, id="more-to-remember"))
     if not bet:
         return
     if end := _end_of_summary(cells):
@@ -45,16 +53,34 @@ def add_neighbours(cells: MutableSequence[Any], name: str, edition: Edition, lan
         cells.append(new_markdown_cell(bet, id="next-bet"))
 
 
-def paragraphs(name: str, edition: Edition, language: str = "en") -> tuple[str, str]:
-    """Return a page's line of prerequisites and its next bet, in Markdown. Either may be empty."""
+def paragraphs(name: str, edition: Edition, language: str = "en") -> tuple[str, str, str]:
+    """Return a page's line of prerequisites, its next bet and its added section, in Markdown. Any may be empty."""
     page = next(page for page in edition.pages if page.name == name)
     language, line, bet = language.partition("_")[0], "", ""
-    if links := [_link(page, needed) for needed in edition.prerequisites(page)]:
+    if needed := edition.prerequisites(page):
+        links = (_link(page, other) + ("" if other.name in edition else OMITTED[language]) for other in needed)
         line = BUILDS_ON[language].format(mark=MARKS["builds-on"], chapters=" · ".join(links))
     if following := edition.next_bet(name):
-        question = RELATIVE_LINK.sub(lambda link: _address(page, following, link[1]), following.facts["bet"].strip())
+        question = _quoted(page, following, following.facts["bet"])
         bet = NEXT_BET[language].format(mark=MARKS["next-bet"], bet=question, chapter=_link(page, following))
-    return line, bet
+    return line, bet, _more_to_remember(page, edition, language) if name == CLOSING_CHAPTER else ""
+
+
+def _more_to_remember(summary: Page, edition: Edition, language: str) -> str:
+    """Return a section with the three lines of each chapter, other than a lab, that the summary doesn't link to."""
+    shown = without_omitted(edition, summary.name, summary.prose, by_line=True)
+    unmentioned = (page for page in edition.chapters if f"]({_address(summary, page)}" not in shown)
+    lists = [
+        f"**{_link(summary, page)}**\n\n{_quoted(summary, page, lines[1])}"
+        for page in unmentioned
+        if not page.is_lab and (lines := THREE_LINES.search(page.prose))
+    ]
+    return "\n\n".join([MORE[language], *lists]) if lists else ""
+
+
+def _quoted(page: Page, source: Page, text: str) -> str:
+    """Return another page's text with links that work from this page."""
+    return RELATIVE_LINK.sub(lambda link: _address(page, source, link[1]), text.strip())
 
 
 def _link(page: Page, target: Page) -> str:

@@ -10,6 +10,8 @@ from book.contents import in_edition
 from book.edition import Edition, EditionError, all_pages
 from book.entries import is_listing, without_omitted
 from tests.repository import ROOT
+from tools.translate import table_of
+from tools.translation.segments import in_notebook
 
 LISTINGS = [page for page in all_pages() if is_listing(page.name)]
 
@@ -70,3 +72,14 @@ def test_a_small_edition_leaves_no_comment_and_no_empty_heading_or_table(tmp_pat
         if page.is_notebook:
             text = "\n\n".join("".join(cell["source"]) for cell in json.loads(text)["cells"])
         assert not re.search(r"<!--|(?m:^(#+) .*\s+(\1 |\Z))|\|---\|\n(?!\|)", text), page.name
+
+
+def test_the_summary_drops_the_sentences_about_omitted_chapters_and_the_rest_can_be_translated(tmp_path):
+    edition = edition_with(tmp_path, ["chapters/transactions/two_phase_commit", "chapters/caching/coherence"])
+    text = in_edition(edition, "chapters/summary.ipynb", (ROOT / "chapters/summary.ipynb").read_text("utf-8"))
+    linked = {"background", "tools", "transactions/two_phase_commit", "caching/coherence"}
+    assert set(re.findall(r"\]\(([\w/]+)\.ipynb", text)) == linked
+    assert "Caches act on old news." in text
+    notebook = json.loads(text)
+    in_notebook(notebook, *[table_of("chapters/summary.ipynb").get] * 3)
+    assert "缓存依据的是旧消息。[缓存失效]" in "".join(notebook["cells"][0]["source"])

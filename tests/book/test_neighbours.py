@@ -1,11 +1,13 @@
 """A notebook shows what it builds on, and the bet of the chapter that follows it in an edition."""
 
 import json
+from pathlib import Path
 
 import pytest
 
 from book.edition import Edition, EditionError
-from book.neighbours import add_neighbours
+from book.neighbours import add_neighbours, paragraphs
+from tests.house_style import only_in_our_repository
 
 SUMMARY = "## Three lines to remember\n\n1. Save, then send."
 CHAPTERS = {
@@ -35,9 +37,10 @@ def shown(edition, name, *texts, language="en"):
     return ["".join(cell["source"]) for cell in cells]
 
 
-def test_the_line_below_the_title_links_to_each_prerequisite_even_if_it_is_omitted(tmp_path):
+def test_the_line_below_the_title_links_to_each_prerequisite_and_says_if_it_is_omitted(tmp_path):
     edition = edition_with(tmp_path, "clocks", "data/votes")
-    line = '<small class="builds-on">Builds on: [Clocks](../clocks.ipynb) · [Logs](logs.ipynb)</small>'
+    links = "[Clocks](../clocks.ipynb) · [Logs](logs.ipynb) (not in this edition)"
+    line = f'<small class="builds-on">Builds on: {links}</small>'
     assert shown(edition, "data/votes", "# f()", "# Votes\nA shop.") == ["# f()", f"# Votes\n\n{line}\n\nA shop."]
 
 
@@ -78,6 +81,7 @@ def test_a_chinese_notebook_gets_the_chinese_words(tmp_path):
     edition = edition_with(tmp_path, "data/votes", "data/logs")
     title, summary, _ = shown(edition, "data/votes", "# 投票", "## 记住三句话", "## 练习", language="zh_CN")
     assert "先修章节" in title
+    assert "(../clocks.ipynb)（本版未收录）" in title
     assert "下一题" in summary
 
 
@@ -90,3 +94,22 @@ def test_a_bet_that_is_not_a_text_is_refused_with_the_remedy(tmp_path):
     edition = edition_with(tmp_path, "clocks", "odd", chapters=CHAPTERS | {"odd": {"bet": ["How many?"]}})
     with pytest.raises(EditionError, match=r"odd\.ipynb, write one text"):
         shown(edition, "clocks", SUMMARY)
+
+
+@pytest.mark.parametrize(("language", "heading"), [("en", "Three lines to remember"), ("zh_CN", "记住三句话")])
+def test_the_summary_gets_the_three_lines_of_a_chapter_that_it_does_not_mention(tmp_path, language, heading):
+    edition = edition_with(
+        tmp_path, "clocks", "data/logs", "data/lab_disk", "summary", chapters=CHAPTERS | {"summary": {}}
+    )
+    lines = f"## {heading}\n\n1. [Save](#saving), then send.\n\n## Exercises\n\nWhy?"
+    for page in edition.chapters:
+        text = "[Clocks](clocks.ipynb#drift) drift." if page.name == "chapters/summary" else lines
+        cell = {"cell_type": "markdown", "source": f"# {page.path.stem.title()}\n\n{text}"}
+        page.path.write_text(json.dumps({"cells": [cell]}), encoding="utf-8")
+    _, added = shown(edition, "summary", "# Summary", language=language)
+    assert added.split("\n\n")[1:] == ["**[Logs](data/logs.ipynb)**", "1. [Save](data/logs.ipynb#saving), then send."]
+
+
+@only_in_our_repository
+def test_the_summary_of_the_whole_book_mentions_every_chapter_itself():
+    assert paragraphs("chapters/summary", Edition(Path("_toc.yml")))[2] == ""

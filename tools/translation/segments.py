@@ -61,8 +61,13 @@ def in_markdown(
     headings: list[str] | None = None,
     say_in_code: Say = lambda _: None,
     say_program: Say = lambda _: None,
+    *,
+    by_line: bool = False,
 ) -> str:
-    """Translate paragraphs, headings, list items, table cells and the prose in code, and record the headings."""
+    """Translate paragraphs, headings, list items, table cells and the prose in code, and record the headings.
+
+    With `by_line`, each line of a paragraph is translated separately, because an edition may drop it.
+    """
     lines = iter(text.split("\n"))
     ahead: list[str] = []
     written: list[str] = []
@@ -123,7 +128,9 @@ def in_markdown(
                     ahead.append(line)
                     break
                 paragraph.append(line.strip())
-            written.append(before + (say(" ".join(paragraph)) or "\n".join(paragraph)))
+            pieces = [[line] for line in paragraph] if by_line else [paragraph]
+            said = (say(" ".join(piece)) or "\n".join(piece) + "\n" for piece in pieces)
+            written.append(before + "".join(said).removesuffix("\n"))
     return "\n".join(written)
 
 
@@ -283,7 +290,7 @@ def in_notebook(
     for cell in notebook["cells"]:
         source = "".join(cell["source"])
         if cell["cell_type"] == "markdown":
-            cell["source"] = in_markdown(source, say, headings, say_in_code)
+            cell["source"] = in_markdown(source, say, headings, say_in_code, by_line=True)
         else:
             cell["source"] = in_code(source, say_in_code, shown, defined)
             for output in cell["outputs"]:

@@ -53,6 +53,7 @@ def test_every_pattern_in_the_bet_script_is_translated() -> None:
         ("zh/said/replays.json", ["all pages"]),
         ("zh/_config.yml", ["all pages"]),
         ("distlib/puzzles.py", ["all pages"]),
+        ("book/courses/twelve_weeks.yml", ["all pages"]),
     ],
 )
 def test_an_edit_that_sphinx_cannot_see_rebuilds_every_chinese_page(tmp_path, monkeypatch, edited, expected):
