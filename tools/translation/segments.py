@@ -155,7 +155,7 @@ def in_code(source: str, say: Say, shown: str, defined: Mapping[str, bool] | Non
         segment = source[string.begin : string.end]
         text = "".join(part[2] for part in LITERAL.finditer(segment))
         is_plain = re.fullmatch(f"(?:{LITERAL.pattern})+", segment)
-        if is_plain and (is_read or _is_seen(text, shown)) and (said := say(text)) is not None:
+        if is_plain and (is_read or _is_seen(text, shown)) and (said := say(text)) is not None and said != text:
             changes.append((string.begin, string.end, _as_literals(said, segment)))
     translated = source
     for begin, end, new in sorted(changes, reverse=True):
