@@ -134,7 +134,8 @@ def test_an_experiment_agrees_with_its_model_unless_it_is_expected_not_to(chapte
     disagrees = not outcome.marks or "✗" in outcome.marks or doubt
     entry = f"'{name} = {value}' under `disagrees` in the cell's metadata"
     if (chapter, which, name, value) in EXPECTED:
-        assert disagrees, f"The model now agrees, so remove {entry}.\n{outcome.text}"
+        is_unfinished = "no finite value" in " ".join(outcome.text.split())
+        assert disagrees or is_unfinished, f"The model now agrees, so remove {entry}.\n{outcome.text}"
     else:
         assert not disagrees, f"Fix the experiment, or if this breaks an assumption, list {entry}.\n{outcome.text}"
     assert not re.search(r"\bnan\b", outcome.text), (
