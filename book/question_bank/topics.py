@@ -133,7 +133,8 @@ def _choose(exam: str, course: Course, earlier: Sequence[Topic]) -> list[Topic]:
     while minutes_of(chosen) < shortest:
         spare = [topic for topic in possible if topic.title not in {other.title for other in chosen}]
         if minutes_of(chosen) >= LEAST_MINUTES:  # A short paper is better than the midterm over again.
-            spare = [topic for topic in spare if topic not in earlier]
+            covered = {course.week_of(topic.page) for topic in chosen}
+            spare = [topic for topic in spare if topic not in earlier or course.week_of(topic.page) not in covered]
         if not spare:
             break
         chosen.append(min(spare, key=redundancy))

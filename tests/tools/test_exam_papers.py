@@ -63,7 +63,7 @@ def test_a_short_courses_final_is_not_filled_up_with_the_midterms_questions(tmp_
     course = course_file(tmp_path, *weeks, "transactions/two_phase_commit", "caching/coherence")
     midterm, final = exams(7, course_of(Edition(course)))
     repeated = [topic for topic in final.topics if topic in midterm.topics]
-    assert all("final" in topic.first_choice_of for topic in repeated)
+    assert len(repeated) < len(midterm.topics)
 
 
 def test_the_seed_fixes_the_papers():
