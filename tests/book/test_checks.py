@@ -43,7 +43,8 @@ def test_a_page_and_its_download_fold_the_checks_but_not_their_description(langu
     monkeypatch.setattr(checks, "ROOT", tmp_path)
     write_chapter(tmp_path, ENGLISH)
     edition = write_chapter(tmp_path / "edition", heading).parents[1]
-    extensions = ["myst_nb", "checks_fold", "downloads"]
+    extensions = ["myst_nb", "sphinx_external_toc", "checks_fold", "downloads"]
+    (edition / "_toc.yml").write_text("root: chapters/one", "utf-8")
     settings = (
         f"{extensions=}; {language=}; root_doc='chapters/one'; nb_execution_mode='off'; html_sourcelink_suffix=''"
     )
