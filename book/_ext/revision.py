@@ -17,6 +17,7 @@ from book.contents import RULES
 from book.entries import is_listing
 
 PAGE = "book/revision"
+HEADING = re.compile("(?m)^#+(?= )")
 RELATIVE_LINK = re.compile(r"(?<=\]\()(?!\w+:)[^#)]*")
 
 
@@ -35,8 +36,10 @@ def append_summaries(app: Sphinx, page: str, source: list[str]) -> None:
         app.env.note_dependency(chapter)
         cells = json.loads(Path(app.srcdir, chapter).read_bytes())["cells"]
         for english, cell in zip(english_cells(name), cells, strict=True):
-            if RULES.match(text := "".join(english["source"])):
-                rules = relinked("".join(cell["source"]).lstrip("#"), chapter)
+            text = "".join(english["source"])
+            if english["cell_type"] == "markdown" and (heading := RULES.search(text)):
+                earlier, text = len(HEADING.findall(text[: heading.start()])), text[heading.start() :]
+                rules = relinked(HEADING.split("".join(cell["source"]), earlier + 1)[-1], chapter)
                 source[0] += f"\n\n##{rules}\n\n→ {{doc}}`/{name}`\n"
                 anchors = map(make_id, re.findall("(?m)^#+ (.*)", text))
                 app.env.temp_data.setdefault("appended_anchors", []).extend(anchors)  # for `translated.py`

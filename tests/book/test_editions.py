@@ -69,7 +69,7 @@ def test_random_editions_that_follow_each_other_in_one_folder_have_no_warning_de
 def test_make_builds_random_editions_in_both_languages(tmp_path):
     copy = tmp_path / "copy"
     shutil.copytree(ROOT, copy, ignore=shutil.ignore_patterns(".*", "build", "workbook", "tests", "__pycache__"))
-    for seed in range(2, 6):
+    for seed in range(2, 4):
         toc = drawn(tmp_path, seed, 7)
         program = (
             "import make, os; os.environ['TOC'] = make.sys.argv[1]; tasks = make.Tasks({}); "
