@@ -27,8 +27,11 @@ def parse(path: Path) -> BeautifulSoup:
 
 @cache
 def anchors(path: Path) -> frozenset[str]:
-    """Return the fragment identifiers defined in a page."""
-    return frozenset(map(unescape, re.findall(r'<\w[^<>]*?\sid="([^"]*)"', path.read_text(encoding="utf-8"))))
+    """Return the fragment identifiers defined in a page, or in the English page to which it sends them on."""
+    html = path.read_text(encoding="utf-8")
+    if english := re.search(r'location\.replace\("(.*?)" \+ location\.search \+ location\.hash', html[:400]):
+        return anchors((path.parent / english[1]).resolve())
+    return frozenset(map(unescape, re.findall(r'<\w[^<>]*?\sid="([^"]*)"', html)))
 
 
 @cache

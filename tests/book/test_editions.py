@@ -49,7 +49,7 @@ def built(toc):
 
 
 def assert_holds_exactly(site, toc, top=None):
-    for cached in (page_rules.parse, page_rules.anchors):
+    for cached in (page_rules.parse, page_rules.anchors, page_rules.linked_file):
         cached.cache_clear()
     pages = [*site.glob("book/*.html"), *site.glob("chapters/**/*.html")]
     assert {path.relative_to(site).with_suffix("").as_posix() for path in pages} == {
