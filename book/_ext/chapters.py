@@ -1,7 +1,7 @@
 """The role ``chapter``: a link to a chapter, ``{chapter}`Two-phase commit <transactions/two_phase_commit>```.
 
 This extension also adds search keywords for each chapter: those in its notebook's metadata (see `book/edition.py`),
-the terms that the glossary attributes to it, and the other products' settings that it quotes.
+and the other products' settings that it quotes.
 It supports link targets of the form `<a id="q-six"></a>`, which also work, invisibly, in JupyterLab and on code hosts.
 A link can also lead to a section of another page, and the cover's buttons lead only to pages of the edition.
 """
@@ -24,8 +24,6 @@ from sphinx.util.index_entries import split_index_msg
 from book._ext.listed_pages import edition_of
 
 FOLDER = "chapters/"
-_GLOSSARY_ENTRY = re.compile(r"(?m)^(\S.*)\n(\S.*)\n  .*\{chapter\}`[^`]*<([^`>]+)>`")
-"""Matches a term in English and in Chinese, and the chapter that introduces it."""
 _SETTING = re.compile(r"(?<=`)(?!distlib\.)[a-z]+(?:\.[a-z]+){2,}(?=[`=])")
 """Matches a name such as `min.insync.replicas`, of which Sphinx would index only the separate words."""
 
@@ -87,10 +85,6 @@ def enter_search_words(app: Sphinx) -> Iterable[tuple[str, dict[str, Any], str]]
     other pages. They are therefore restored here as well.
     """
     keywords = {chapter: {*words} for chapter, words in SEARCHED_AS.items()}
-    if "book/glossary" in app.env.found_docs:
-        glossary = Path(app.env.doc2path("book/glossary")).read_text(encoding="utf-8")
-        for *terms, chapter in _GLOSSARY_ENTRY.findall(glossary):
-            keywords.setdefault(chapter, set()).update(terms)
     for chapter in SEARCHED_AS:
         if (page := FOLDER + chapter) in app.env.found_docs:
             keywords[chapter].update(_SETTING.findall(Path(app.env.doc2path(page)).read_text(encoding="utf-8")))

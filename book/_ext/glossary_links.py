@@ -1,4 +1,4 @@
-"""Link each term in the glossary and in the general index to the section that defines it.
+"""Link each term in the glossary, the general index and the search to the section that defines it.
 
 The glossary is also divided by letter, in the order of the English terms, which come first in both editions.
 
@@ -81,18 +81,21 @@ def _anchor(names: list[str], passages: list[Passage[str]]) -> str | None:
 
 
 def link_entries(app: Sphinx, doctree: nodes.document, page: str) -> None:
-    """Add an anchor to the last link of each entry, and keep the addresses for the general index."""
+    """Add an anchor to the last link of each entry, and keep the addresses for the general index and the search."""
     if page != GLOSSARY:
         return
     addresses = vars(app.env)["definitions"] = {}
+    terms = vars(app.env)["terms"] = []
     for entry in doctree.findall(nodes.definition_list_item):
         names = [term.astext() for term in entry.findall(nodes.term)]  # in English, and then in Chinese
         for link in list(entry.findall(nodes.reference))[-1:]:
             file = posixpath.normpath(posixpath.join(posixpath.dirname(page), link.get("refuri", "")))
-            passages = vars(app.env).get("passages", {}).get(file.removesuffix(".html"), [])
+            chapter = file.removesuffix(".html")
+            passages = vars(app.env).get("passages", {}).get(chapter, [])
             if anchor := _anchor(names if app.config.language == "en" else names[::-1], passages):
                 link["refuri"] += f"#{anchor}"
                 addresses.update({term["ids"][0]: f"{file}#{anchor}" for term in entry.findall(nodes.term)})
+                terms += [(name, chapter, anchor) for name in names]
 
 
 def link_index(app: Sphinx, page: str, template: str, context: dict[str, Any], doctree: object) -> None:
@@ -105,6 +108,14 @@ def link_index(app: Sphinx, page: str, template: str, context: dict[str, Any], d
             ]
 
 
+def enter_terms(app: Sphinx) -> list[tuple[str, dict[str, Any], str]]:
+    """Make each term a keyword of its chapter, and add an entry for its definition, which `search.js` puts first."""
+    entries = app.builder.indexer._index_entries  # type: ignore[attr-defined]  # Sphinx has no public way.
+    for name, chapter, anchor in vars(app.env).get("terms", ()):
+        entries[chapter] = sorted({*entries.get(chapter, ()), (name, "", "main"), (name, anchor, "")})
+    return []
+
+
 def setup(app: Sphinx) -> dict[str, Any]:
     """Register the extension with Sphinx."""
     app.connect("doctree-read", note_passages)
@@ -112,4 +123,5 @@ def setup(app: Sphinx) -> dict[str, Any]:
     app.connect("env-updated", rewrite_glossary)
     app.connect("doctree-resolved", link_entries)
     app.connect("html-page-context", link_index)
+    app.connect("html-collect-pages", enter_terms, priority=550)  # after the keywords of `chapters.py`
     return {"version": "1", "parallel_read_safe": False, "parallel_write_safe": True}

@@ -1,5 +1,5 @@
-/* Rank a search's results: tolerate extra words, and put a page first if its title or a keyword contains every word. The API
- * reference ranks below the chapters unless the query looks like code. search_words.js has read the query. */
+/* Rank a search's results. A term's definition comes first, and then a page whose title or keyword contains every word. Extra words
+ * are tolerated. The API reference ranks below the chapters unless the query looks like code. search_words.js has read the query. */
 /* global Search, Scorer, _escapeRegExp */
 "use strict";
 
@@ -29,6 +29,15 @@ document.addEventListener("DOMContentLoaded", () => {
       const results = places.map((place) => resultAt(place, Scorer.title + own.length + (isName(keyword) ? 0.5 : 0)));
       return results.filter(([page, , anchor]) => !anchor && (bestPages.includes(page) || /\p{Script=Han}{3}/u.test(withoutQuestion(keyword))));
     });
+
+  /* Find where the chapters define the glossary's term that the query names. Its spelling decides between terms with the same stems. */
+  const definitions = (query, stems) => {
+    const isTerm = (own) => own.length === stems.size && own.every((stem) => stems.has(stem));
+    const isDefinition = ([page, anchor]) => anchor && Search._index.docnames[page].startsWith("chapters/");
+    const terms = Object.entries(Search._index.indexentries).filter(([term, places]) => places.some(isDefinition) && isTerm(stemsOf(term)));
+    const [, places = []] = book.best(terms, ([term]) => [term === query.toLowerCase(), query.toLowerCase().includes(term)]) ?? [];
+    return places.filter(isDefinition).map((place) => resultAt(place, WHOLE_QUERY));
+  };
 
   /* Find the headings that have all the words of a longer query, if those make up more than a third of the heading. */
   const matchingHeadings = (stems) =>
@@ -88,8 +97,8 @@ document.addEventListener("DOMContentLoaded", () => {
   /* Sphinx would list every name that contains a word, often above the chapters. Its results come worst first. */
   const CHAPTERS_FIRST = 3;
   const search = Search._performSearch;
-  Search._performSearch = (query, ...parsed) => {
-    const results = search(query, ...parsed).reverse();
+  Search._performSearch = (query, stems, ...parsed) => {
+    const results = [...definitions(query, stems), ...search(query, stems, ...parsed).reverse()];
     const text = oncePerPage(results.filter((result) => !isReference(result)));
     const pages = results.filter((result) => isReference(result) && !result[2].startsWith("#distlib."));
     const entries = entriesNamed(query);

@@ -98,7 +98,7 @@ document.addEventListener("DOMContentLoaded", () => {
   /* Return where a result leads, and what it quotes. A page that is named after the words is opened where it explains them. */
   const locate = (article, words, anchor) => {
     const linked = anchor && article.querySelector(anchor);
-    if (linked) return { place: linked, passage: bestPassage(linked, words) };
+    if (linked) return { place: linked, passage: bestPassage(linked.closest("dt, section, .bet-result"), words) };
     const isTitle = hasAll(headingOf(article), words);
     const section = !isTitle && bestSection(article, words);
     const passage = bestPassage(section || article, words);

@@ -7,6 +7,7 @@ import re
 import pytest
 from playwright.sync_api import expect
 
+from tests.book.page_rules import parse
 from tests.book.reader import DESK, Reader
 from tests.repository import ROOT
 
@@ -193,6 +194,43 @@ def test_a_search_for_a_chinese_term_leads_to_the_section_that_teaches_it(reader
         first.locator(".context").wait_for()  # the link gets its section together with the excerpt
         found[term] = place_of(first)
     assert found == {term: CHINESE_SECTIONS[term] for term in names}
+
+
+def definitions_in(glossary):
+    """Return the places to which the glossary sends each of its terms. Two entries may share a Chinese name."""
+    places = {}
+    for entry in parse(glossary).select(".glossary dd"):
+        for term in entry.find_previous_siblings("dt", limit=2):
+            place = entry("a")[-1]["href"].removeprefix("../").replace(".html", "")
+            places.setdefault(term.text.removesuffix("#"), set()).add(place)
+    return places
+
+
+@pytest.mark.parametrize("edition", ["", "zh/"])
+def test_a_search_for_any_term_of_the_glossary_leads_first_to_its_definition(reader, book, edition):
+    places = definitions_in(book / edition / "book/glossary.html")
+    assert {"standby", "certificate", "no-op", "备库"} <= places.keys()
+    page = reader.open(f"{edition}search.html")
+    page.wait_for_function("Search.hasIndex()")
+    firsts = page.evaluate(f"terms => terms.map(term => ({RANKED})(term)[0])", list(places))
+    assert {term: first for term, first in zip(places, firsts, strict=True) if first not in places[term]} == {}
+
+
+@pytest.mark.parametrize(
+    ("address", "term"),
+    [
+        *((f"/search.html?q={term}", term) for term in ("standby", "participant", "striping", "certificate", "no-op")),
+        ("/search.html?q=what are certificates?", "certificate"),
+        ("/zh/search.html?q=证书是什么", "证书"),
+    ],
+)
+def test_the_first_result_for_a_term_opens_at_the_sentence_that_defines_it(page, address, term):
+    page.goto(address)
+    first = page.locator("#search-results li").first
+    expect(first.locator(".context")).to_contain_text(term, ignore_case=True)
+    first.locator("> a").click()
+    emphasized = page.locator("p > :is(em, strong)").filter(has_text=re.compile(f"^{term}s?$", re.IGNORECASE))
+    expect(emphasized.first).to_be_in_viewport()
 
 
 def test_a_typo_in_a_words_ending_is_corrected(reader):
