@@ -25,6 +25,9 @@ jobs:
           python-version: ${{ matrix.python }}
       - name: Run the tests and the notebooks with pytest --nbval
         run: python make.py test
+      - name: Run the library's other tests
+        if: ${{ !cancelled() }}
+        run: python make.py library-test
 
   maintainer-test-linux:
     runs-on: ubuntu-latest
@@ -54,6 +57,9 @@ jobs:
           python-version: "3.12"
       - name: Run the tests and the notebooks with pytest --nbval
         run: python make.py test
+      - name: Run the library's other tests
+        if: ${{ !cancelled() }}
+        run: python make.py library-test
       - name: Test the pages, the tools, the grader and the promises of earlier releases
         if: ${{ !cancelled() }}
         run: python make.py maintainer-test

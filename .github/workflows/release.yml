@@ -27,6 +27,7 @@ jobs:
         with:
           python-version: ${{ matrix.python }}
       - run: python make.py test
+      - run: python make.py library-test
 
   release-test:
     runs-on: ubuntu-latest
