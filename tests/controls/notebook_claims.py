@@ -2,6 +2,7 @@
 
 import ast
 import re
+from contextlib import contextmanager
 from functools import cache
 from unittest.mock import patch
 
@@ -11,6 +12,9 @@ from distlib._cells import hooks
 from distlib._cells.answer.teller import SENTENCES
 from distlib.analysis._stress import counterexample, search
 from distlib.claims import MIME_TYPE
+from distlib.runtimes import purity
+from distlib.runtimes._own_sets import OwnSets
+from distlib.runtimes._values_only.rule import ValuesOnly
 from tests.compiling import with_source
 from tests.controls.mistakes import converted
 from tests.controls.written import as_list, mistakes_from
@@ -125,6 +129,20 @@ def program_for(cells, words, also=""):
 
 def needed(cells, code):
     return [ast.unparse(statement.tree) for statement in needs(cells, code)]
+
+
+@contextmanager
+def in_one_order():
+    """Keep the searches from repeating handlers and claims with their sets in other orders.
+
+    Those repeats can refuse a protocol, but never find a counterexample. The notebook's own run makes them all.
+    """
+    with (
+        patch.object(OwnSets, "add", lambda self, function: True),
+        patch.object(purity, "in_other_orders", lambda *arguments: []),
+        patch.object(ValuesOnly, "in_any_order", lambda self, claims: dict(claims)),
+    ):
+        yield
 
 
 def results_of(chapter, name, mistake, factor=1, namespace=None):

@@ -32,6 +32,7 @@ from tests.controls.notebook_claims import (
     code_of,
     controls_in,
     entries_in,
+    in_one_order,
     is_check,
     names_in,
     results_of,
@@ -118,7 +119,7 @@ def test_the_code_that_a_control_quotes_still_exists(chapter):
 @pytest.mark.parametrize(("chapter", "name", "mistake"), CONTROLS, ids=str)
 def test_a_check_fails_with_the_mistake_that_it_rules_out(chapter, name, mistake, request):
     (position, words), namespace = claim_named(chapter, name), {}
-    with Wording(words, lambda: namespace).watching(is_limited=False):
+    with in_one_order(), Wording(words, lambda: namespace).watching(is_limited=False):
         results = results_of(chapter, name, mistake, RARE_FACTOR if mistake.is_rare else 1, namespace)
         assert show_failure(chapter, name, mistake, results), (
             f"The claim {words!r} still holds with the mistake {str(mistake)!r}. Check that the control is a real "
