@@ -6,6 +6,7 @@ import re
 import sys
 from contextlib import ExitStack, redirect_stdout
 from dataclasses import dataclass
+from functools import cache
 from types import ModuleType
 from unittest.mock import patch
 
@@ -80,11 +81,30 @@ def experiment(chapter, which=0, /, **values):
 def edit(chapter, old, new, following=0):
     """Replace some code that is in exactly one cell, and run that cell and a number of `following` ones."""
     sources, _ = cells_of(chapter)
-    numbers = [number for number, source in enumerate(sources) if old in source]
-    assert len(numbers) == 1, f"{len(numbers)} cells contain {old!r}, not one. Update the test that quotes it."
-    (number,) = numbers
+    number = cell_with(old, sources)
     sources[number] = sources[number].replace(old, new)
     return run_edited(sources, number, following)
+
+
+@cache
+def unchanged(chapter, piece):
+    """Run the one cell that contains a piece of code. The notebook's own run checks the claims after it."""
+    sources, _ = cells_of(chapter)
+    number = cell_with(piece, sources)
+    return run_edited(sources[: number + 1], number)
+
+
+@cache
+def variable(chapter, name):
+    """Return the value that a name has at the end of a chapter, running only the statements that it needs."""
+    sources, _ = cells_of(chapter)
+    return run_edited([*sources, f"_ = {name}"], len(sources))[name]
+
+
+def cell_with(piece, sources):
+    numbers = [number for number, source in enumerate(sources) if piece in source]
+    assert len(numbers) == 1, f"{len(numbers)} cells contain {piece!r}, not one. Update the test that quotes it."
+    return numbers[0]
 
 
 def run_edited(sources, edited, following=0):

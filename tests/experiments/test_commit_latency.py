@@ -9,14 +9,10 @@ from scipy import stats
 
 from distlib import explore
 from distlib.node import Node, Save, Send, message
-from tests.experiments.editing import edit, experiment
+from tests.experiments.editing import edit, experiment, unchanged, variable
 
 CHAPTER = "commit_latency"
 OWN_REPLICAS = 'plan(replicas=["east/a/1", "central/a/1", "west/a/1"]'
-
-
-def unchanged(piece):
-    return edit(CHAPTER, piece, piece)
 
 
 def milliseconds(text):
@@ -60,7 +56,7 @@ def test_the_experiment_rejects_a_model_that_omits_a_term(model):
 
 @pytest.mark.parametrize(("formula", "hidden", "shown"), [("raft_late", 5.5, 6.5), ("etcd_late", 0.9, 1.1)])
 def test_stalls_reach_the_p99_where_the_text_says(formula, hidden, shown):
-    late = unchanged(f"def {formula}")[formula]
+    late = variable(CHAPTER, formula)
     edges = [0.001, 0.003, 0.1, 0.102]
     disks = [stats.rv_histogram(([100 - percent, 0, percent], edges), density=False) for percent in (hidden, shown)]
     assert late(0.05, 2, 2, 0.001, disks[0]) < 0.01 < late(0.05, 2, 2, 0.001, disks[1])
@@ -79,7 +75,7 @@ def test_the_map_follows_the_numbers_of_the_bet(old, new, described):
 
 
 def test_the_sums_in_the_text_agree_with_the_model():
-    trial = unchanged("trial = Deployment(")["trial"]
+    trial = variable(CHAPTER, "trial")
     trial = replace(trial, delays={**trial.delays, ("", ""): 0})
     for leader, expected in {"east": [32, 62], "central": [62, 32], "west": [102, 82]}.items():
         found = [1000 * trial.etcd_latency(client, f"{leader}/a/1").mean() for client in ("east", "central")]
@@ -87,13 +83,13 @@ def test_the_sums_in_the_text_agree_with_the_model():
 
 
 def test_the_shop_meets_its_latency_only_with_nearby_endpoints_and_no_leader_in_the_west():
-    assert milliseconds(unchanged("def p99s(").text) == [
+    assert milliseconds(unchanged(CHAPTER, "def p99s(").text) == [
         pytest.approx(row, abs=1) for row in ([169, 147], [40, 78], [78, 40], [129, 105])
     ]
 
 
 def test_falling_back_keeps_the_promise_unless_the_west_leads_or_central_is_down():
-    assert milliseconds(unchanged("p99s(via_east, via_central, rate=200)").text) == [
+    assert milliseconds(unchanged(CHAPTER, "p99s(via_east, via_central, rate=200)").text) == [
         pytest.approx(row, abs=1) for row in ([43, 81], [96, 62], [141, 108], [87, 119])
     ]
 

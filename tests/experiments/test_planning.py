@@ -5,6 +5,7 @@ import gzip
 import re
 from collections import defaultdict
 from datetime import UTC, datetime
+from functools import cache
 from itertools import pairwise
 
 import numpy as np
@@ -12,17 +13,12 @@ import pytest
 
 from distlib.planning import Deployment, Failures, exercises, replay_outages
 from distlib.planning._command.outages.history import read_history
-from tests.experiments.editing import cells_of, edit, experiment, run_edited
+from tests.experiments.editing import cells_of, edit, experiment, run_edited, unchanged, variable
 from tests.repository import ROOT, read
 
 CHAPTER = "planning"
 TRACE = ROOT.parent / "shared" / "data" / "outages" / "gpu_outages.csv"
 LOS_ALAMOS = TRACE.with_name("lanl.csv.gz")
-
-
-def unchanged(piece):
-    """Run the cell that contains a piece of code."""
-    return edit(CHAPTER, piece, piece)
 
 
 def share_missed(outcome):
@@ -52,13 +48,13 @@ def test_one_long_outage_of_the_region_in_four_years_overspends_the_budget():
 
 
 def test_repairs_that_wait_until_morning_cost_five_replicas_twelve_minutes_and_one_month_in_85():
-    assert unchanged("def months_per_miss")["months_per_miss"](5, 8) == pytest.approx(85, abs=0.5)
-    chapter = unchanged("totals = {")
+    assert variable(CHAPTER, "months_per_miss")(5, 8) == pytest.approx(85, abs=0.5)
+    chapter = unchanged(CHAPTER, "totals = {")
     assert np.interp(8, chapter["repair_hours"], chapter["totals"][5]) == pytest.approx(12, abs=0.2)
 
 
 def test_three_disks_lose_their_majority_long_before_their_data():
-    chapter, mttf, mttr = unchanged("def years_until_loss"), 5, 24 / 8766
+    chapter, mttf, mttr = unchanged(CHAPTER, "def years_until_loss"), 5, 24 / 8766
     years = chapter["years_until_loss"](3, 1, chapter["disks"])
     assert years == pytest.approx((mttf**2 / (6 * mttr), mttf**3 / (3 * mttr**2)), rel=0.01)
 
@@ -101,7 +97,7 @@ def test_the_tables_of_zones_and_failovers_follow_the_nodes_availability():
 
 
 def test_the_share_of_the_budget_counts_failovers_and_restarts():
-    chapter = unchanged("bills = {")
+    chapter = unchanged(CHAPTER, "bills = {")
     assert chapter["bills"]["three in three"] == pytest.approx((1.91 + 5.26, 1.63, 0.0625), rel=0.01)
     assert [line.split()[-1] for line in chapter.text.splitlines()[1:4]] == ["114%", "17%", "14%"]
 
@@ -111,14 +107,14 @@ def test_the_simulation_of_restarts_rejects_a_model_that_ignores_the_health_chec
 
 
 def test_three_replicas_overspend_with_repairs_of_about_five_hours_and_five_with_twenty():
-    chapter = unchanged("totals = {")
+    chapter = unchanged(CHAPTER, "totals = {")
     limits = [np.interp(52.6, chapter["totals"][replicas], chapter["repair_hours"]) for replicas in (3, 5)]
     assert limits == pytest.approx([5, 20], abs=0.5)
 
 
 @pytest.mark.skipif(not TRACE.exists(), reason="the published trace is not beside this project")
 def test_the_summaries_of_real_outages_follow_from_the_trace():
-    chapter = unchanged("hours_with = [")
+    chapter = unchanged(CHAPTER, "hours_with = [")
     _, starts, ends = np.loadtxt(TRACE, delimiter=",", skiprows=1).T
     months = np.linspace(0, 349 * 24, 13)
     changes = np.unique([*months, *starts, *ends])
@@ -156,6 +152,7 @@ def test_the_remedies_break_even_where_the_text_says(remedies, down, shorter_mtt
     assert slow < remedies["left_by_two_more"](5, down) < quick
 
 
+@cache
 def los_alamos_clusters():
     """Return the outages and the period of each cluster of at least 49 servers, by its name and size."""
     clusters = defaultdict(list)
@@ -177,7 +174,7 @@ def merged_spans(rows, period):
 
 @pytest.mark.skipif(not LOS_ALAMOS.exists(), reason="the published trace is not beside this project")
 def test_monthly_means_fit_one_of_fifteen_clusters_at_los_alamos():
-    formula_minutes, minutes = unchanged("def formula_minutes")["formula_minutes"], {}
+    formula_minutes, minutes = variable(CHAPTER, "formula_minutes"), {}
     for (name, servers), (rows, period) in los_alamos_clusters().items():
         spans = merged_spans(rows, period)
         months = pairwise(np.linspace(spans.min(), spans.max(), round(12 * np.ptp(spans) / 8766) + 1))
@@ -200,7 +197,7 @@ def test_nineteen_incidents_cause_two_thirds_of_the_downtime_of_cluster_two():
     first, last = (datetime.fromtimestamp(3600 * hours, UTC) for hours in (starts.min(), starts.max()))
     assert datetime(1998, 9, 1, tzinfo=UTC) < first < last < datetime(1999, 1, 1, tzinfo=UTC)
     hours_with = np.bincount((begun - ended) * is_mostly_down, np.diff(changes))
-    assert unchanged("def trace_minutes")["trace_minutes"](5, hours_with, 49) / 602 == pytest.approx(2 / 3, abs=0.01)
+    assert variable(CHAPTER, "trace_minutes")(5, hours_with, 49) / 602 == pytest.approx(2 / 3, abs=0.01)
 
 
 def compared(rows, period, servers, replicas, samples):

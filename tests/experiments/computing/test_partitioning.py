@@ -5,7 +5,7 @@ import pytest
 
 from distlib import explore
 from distlib.computing import partitioning as part
-from tests.experiments.editing import edit, experiment
+from tests.experiments.editing import edit, experiment, variable
 
 CHAPTER = "computing/partitioning"
 
@@ -34,7 +34,7 @@ def test_a_fit_that_is_still_rising_has_no_peak():
 
 
 def test_a_random_salt_can_also_lose_an_order():
-    nodes = edit(CHAPTER, "class RandomMapper", "class RandomMapper")["one_order"]
+    nodes = variable(CHAPTER, "one_order")
 
     def nothing_lost(world):
         parts = [counts for saved in world.saved.values() if saved for counts in saved.values()]
@@ -45,18 +45,18 @@ def test_a_random_salt_can_also_lose_an_order():
 
 
 def test_only_the_designs_that_divide_the_hot_key_meet_the_deadline_on_a_restocking_night():
-    designs = edit(CHAPTER, "def dedicated", "def dedicated")["designs"]
+    designs = variable(CHAPTER, "designs")
     in_time = [[600 / speed_up < 120 for speed_up in nights] for nights in designs.values()]
     assert in_time == [[True, False]] * 3 + [[True, True]] * 2
 
 
 def test_the_worked_example_is_fastest_on_77_machines():
-    scalability = edit(CHAPTER, "def scalability", "def scalability")["scalability"]
+    scalability = variable(CHAPTER, "scalability")
     minutes = 600 / scalability(np.arange(1, 201), 6 / 600, 0.1 / 600)
     assert minutes.argmin() + 1 == 77
     assert minutes[[0, 9, 76, 199]].round(1).tolist() == [600, 66.3, 21.3, 28.9]
 
 
 def test_the_ray_tracer_fit_matches_the_r_package_usl():
-    fit = edit(CHAPTER, "def scalability", "def scalability")["fit"]
+    fit = variable(CHAPTER, "fit")
     assert fit(*np.transpose([*part.RAY_TRACER.items()])) == pytest.approx((21.8488, 0.0578, 0), abs=1e-4)

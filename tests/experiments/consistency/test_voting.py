@@ -12,7 +12,7 @@ from distlib.consistency.voting.mistakes import NoWriteBackClient
 from distlib.node import Complete, Invoke, Node, Save, Send, message
 from tests.controls.mistakes import Swap
 from tests.controls.notebook_claims import fails
-from tests.experiments.editing import edit, experiment
+from tests.experiments.editing import edit, experiment, variable
 
 CHAPTER = "consistency/voting"
 
@@ -50,7 +50,7 @@ def test_it_takes_two_reads_to_detect_a_missing_write_back():
 
 @pytest.mark.parametrize("quorum", [1, 3, 4])
 def test_a_write_waits_for_the_kth_shortest_round_trip(quorum):
-    still_waiting = edit(CHAPTER, "def still_waiting", "def still_waiting")["still_waiting"]
+    still_waiting = variable(CHAPTER, "still_waiting")
     nodes = voting.register(replicas=4, read=4, write=quorum, alice=tuple(range(1, 401)))
     run = simulate(nodes, seed=1, network=Network(Link(stats.expon(scale=0.001))))
     slow = sum(write.end_seconds - write.start_seconds > 0.002 for write in run.operations)

@@ -4,7 +4,7 @@ from math import exp, sqrt
 from random import Random
 from statistics import mean, stdev
 
-from tests.experiments.editing import edit, experiment
+from tests.experiments.editing import edit, experiment, variable
 
 CHAPTER = "fault_tolerance/checkpointing"
 
@@ -40,7 +40,7 @@ def test_overwriting_the_checkpoint_costs_about_five_hours():
     hours_per_write = 6 * (exp(1 / 6) - 1) + 6 * (1 - survives_write)
     writes_until_24_in_a_row = (survives_write**-24 - 1) / (1 - survives_write)
     exact = hours_per_write * writes_until_24_in_a_row
-    hours = edit(CHAPTER, "overwriting = [", "overwriting = [")["overwriting"]
+    hours = variable(CHAPTER, "overwriting")
     assert abs(mean(hours) - exact) < 3 * stdev(hours) / sqrt(len(hours))
     assert round(exact - 28.5) == 5
 
@@ -55,7 +55,7 @@ def hours_with_late_commits(seed, snapshots=24, period=6.5, delay=1.5, mttf=36):
 
 
 def test_the_estimate_for_a_slow_machine_agrees_with_a_simulation():
-    estimate = edit(CHAPTER, "marker_hours = ", "marker_hours = ")["marker_hours"]
+    estimate = variable(CHAPTER, "marker_hours")
     assert abs(mean(map(hours_with_late_commits, range(4000))) - estimate) < 0.02
 
 

@@ -1,6 +1,6 @@
 """The changes that the chapter suggests have the effects that it promises."""
 
-from tests.experiments.editing import edit
+from tests.experiments.editing import edit, variable
 
 CHAPTER = "file_systems/replication"
 
@@ -14,6 +14,6 @@ def test_a_power_failure_too_small_to_lose_data_leaves_the_claim_undecided():
 
 
 def test_the_size_of_the_outage_changes_the_risk_as_the_text_says():
-    risk = edit(CHAPTER, "def data_loss_probability(", "def data_loss_probability(")["data_loss_probability"]
+    risk = variable(CHAPTER, "data_loss_probability")
     assert round(1 / risk(5000, 10, 10_000_000)) == 18
     assert round(1 / risk(5000, 200, 1666)) == 10

@@ -3,7 +3,7 @@
 import numpy as np
 import pytest
 
-from tests.experiments.editing import edit, experiment
+from tests.experiments.editing import edit, experiment, variable
 
 CHAPTER = "file_systems/sharding"
 
@@ -36,5 +36,5 @@ def test_the_simulated_reads_follow_the_numbers_in_the_model(old, new):
 
 
 def test_a_second_replica_shortens_the_read_as_the_text_says():
-    read_time = edit(CHAPTER, "wait_ms = 100", "wait_ms = 100")["read_time"]
+    read_time = variable(CHAPTER, "read_time")
     assert (round(read_time(64)), round(read_time(64, busy=0.01, wait=50))) == (249, 33)
