@@ -73,7 +73,7 @@ def test_make_builds_random_editions_in_both_languages(tmp_path):
         toc = drawn(tmp_path, seed, 7)
         program = (
             "import make, os; os.environ['TOC'] = make.sys.argv[1]; tasks = make.Tasks({}); "
-            "tasks.python = make.sys.executable; tasks.done |= {'install', 'downloads'}; tasks.need('book')"
+            "tasks.python = make.sys.executable; tasks.done |= {'packages', 'downloads'}; tasks.need('book')"
         )
         run("-c", program, toc, folder=copy)
         site = copy / "build/_build/html"

@@ -1,99 +1,101 @@
-"""Inspect a virtual environment and move its broken parts aside for `make.py`, using only Python 3.6's library."""
+"""Make, test and set aside a virtual environment for `make.py`, using only Python 3.6's standard library."""
 
-import csv
-import json
 import os
-import re
-import shutil
 import subprocess
+import sys
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
 from itertools import count
 from pathlib import Path
-from typing import NamedTuple
+
+from make_commands import IS_WINDOWS, run, say
+from make_programs import find_python
 
 PROBE = """
-import importlib.util, json, os, sys, sysconfig
-has_library = os.path.isdir(sysconfig.get_path("purelib"))
-print("report:", json.dumps(["%d.%d" % sys.version_info[:2], has_library, bool(importlib.util.find_spec("pip"))]))
+import pathlib, sys, sysconfig
+assert sys.version_info >= (3, 11)
+for path in pathlib.Path(sysconfig.get_path("purelib")).iterdir():
+    if path.suffix == ".dist-info" and not path.name.startswith("~"):
+        assert (path / "INSTALLER").exists()
 """
-LIBRARIES = ("lib/python*/site-packages", "lib64/python*/site-packages", "Lib/site-packages")
-PARTS = ("bin", "Scripts", *LIBRARIES, "share/jupyter", "etc/jupyter", "programs")
-"""What depends on an environment's Python or path. Python goes first, so that a partial move still looks broken."""
+"""Fails unless Python finds its packages, and each of them is whole. An installer writes INSTALLER at the end."""
+LOCK = ".install-lock"
+KEPT = (LOCK, "pip.conf", "pip.ini", "old-*")
+"""What stays in place when an environment is set aside. The reader's settings for pip apply to the new one too."""
 
 
-class Interpreter(NamedTuple):
-    """What an environment's Python reports about itself."""
+class Environment:
+    """The folder in which the project's packages are installed."""
 
-    version: str
-    has_library: bool
-    """False after an upgrade to another minor version, which looks for packages in a folder of its own."""
-    has_pip: bool
+    def __init__(self, folder: Path, project: Path) -> None:
+        self.folder = folder
+        self.project = project
+        self.bin = folder / ("Scripts" if IS_WINDOWS else "bin")
+        self.python = self.bin / ("python.exe" if IS_WINDOWS else "python")
+        self.settings = folder / "pyvenv.cfg"
+        self.stamp = folder / ".installed"
+        """Dates the last complete installation, and holds the path that the project had then."""
 
+    def installed_for(self) -> Path:
+        """Return the project's path at the time of the last installation, or its present path if there was none."""
+        return Path(os.fsdecode(self.stamp.read_bytes()).rstrip("\r\n")) if self.stamp.exists() else self.project
 
-def inspect(python: str) -> "Interpreter | None":
-    """Return a Python's report, or None if it doesn't start."""
-    try:
-        # -I keeps a stray PYTHONHOME from making a sound environment look broken.
-        printed = subprocess.check_output([python, "-I", "-c", PROBE], stderr=subprocess.DEVNULL)
-    except (OSError, subprocess.CalledProcessError):
-        return None
-    report = re.search(rb"report: (\[.*?\])", printed)  # A `sitecustomize` may print before or after it.
-    return Interpreter(*json.loads(report.group(1).decode())) if report else None
+    def is_inside(self) -> bool:
+        """Return whether the environment is below the project's folder, once symbolic links are followed."""
+        return self.project in self.folder.resolve().parents
 
-
-def startup_fault(environment: Path, python: str) -> str:
-    """Explain why a Python starts only without its packages' startup files, or return "" if they aren't the cause."""
-    try:
-        subprocess.check_call([python, "-I", "-S", "-c", "import json"], stderr=subprocess.DEVNULL)
-    except (OSError, subprocess.CalledProcessError):
-        return ""
-    started = subprocess.run([python, "-I", "-c", ""], stdout=subprocess.DEVNULL, stderr=subprocess.PIPE)
-    if not started.returncode:
-        return ""
-    error = started.stderr.decode(errors="replace").strip().rpartition("\n")[2] or f"exit status {started.returncode}"
-    files = [path for library in LIBRARIES for path in environment.glob(f"{library}/*.pth")]
-    suspects = [str(path) for path in files if "\ufffd" in path.read_text(encoding="utf-8", errors="replace")]
-    cause = f"{suspects[0]} isn't UTF-8" if suspects else "a .pth file or sitecustomize.py among its packages fails"
-    return f"{cause} ({error})"
-
-
-def creation_options(environment: Path) -> "list[str]":
-    """Return the options with which venv keeps an existing environment's access to the system's packages."""
-    settings = environment / "pyvenv.cfg"
-    text = settings.read_text(encoding="utf-8", errors="replace") if settings.is_file() else ""
-    return ["--system-site-packages"] if re.search(r"(?im)^include-system-site-packages *= *true", text) else []
-
-
-def packages(environment: Path) -> "dict[str, Path]":
-    """Return each installed package's folder of metadata, by the name that requirements.txt would give it."""
-    folders = [folder for library in LIBRARIES for folder in environment.glob(f"{library}/[!~]*.*-info")]
-    return {re.sub(r"[_.]+", "-", folder.stem.partition("-")[0]).lower(): folder for folder in folders}
-
-
-def is_complete(metadata: Path) -> bool:
-    """Return whether all of a package's files are there. pip and uv write INSTALLER after the modules and scripts."""
-    if not all((metadata / name).exists() for name in ("METADATA", "RECORD", "INSTALLER")):
+    def is_usable(self) -> bool:
+        """Return whether the environment works. One that has moved doesn't, because its scripts hold its old path."""
+        if self.is_inside() and self.installed_for().resolve() != self.project:
+            return False
+        with suppress(OSError):
+            # -I keeps a stray PYTHONHOME from making a sound environment look broken.
+            command = [str(self.python), "-I", "-c", PROBE]
+            return subprocess.call(command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) == 0
         return False
-    rows = csv.reader((metadata / "RECORD").read_text(encoding="utf-8", errors="replace").splitlines())
-    files = [row[0] for row in rows if row and not row[0].endswith(".pyc")]
-    return bool(files) and all(os.path.exists(metadata.parent / name) for name in files)
 
+    def make(self, versions: "list[str]") -> None:
+        """Make the environment with one of these versions of Python, after setting aside the one that is there."""
+        is_occupied = self.settings.exists() or self.bin.exists()
+        if is_occupied and not (self.settings.is_file() and self.is_inside()):
+            sys.exit(
+                f"The environment in {self.folder.resolve()} doesn't work. It wasn't replaced, because it isn't a "
+                "virtual environment inside the book's folder. Repair it yourself, or remove the link or the "
+                "ENVIRONMENT setting that leads there, or rename it, and the next command will make a new one."
+            )
+        python = find_python(versions)  # Nothing is moved unless it can be replaced.
+        if is_occupied:
+            say(f"The environment in {self.folder} doesn't work, so it will be made again.")
+            say(f"  Its files, including any packages that you added, are now in {self.set_aside()}.")
+            say("  Delete that folder once you have taken what is yours.")
+        version = subprocess.check_output([*python, "--version"]).decode().strip()
+        say(f"Making the environment in {self.folder} with {version}")
+        run(*python, "-m", "venv", "--without-pip", self.folder.resolve())  # venv refuses a symbolic link.
 
-def is_inside(environment: Path, project: Path) -> bool:
-    """Return whether an environment and all its parts are below a folder, once symbolic links are followed."""
-    parts = [path for pattern in PARTS for path in environment.glob(pattern)]
-    return all(project.resolve() in path.resolve().parents for path in (environment, *parts))
+    def set_aside(self) -> Path:
+        """Move the environment's files into a new folder, and return that folder.
 
+        The folder is inside the environment, which may be a mounted volume that can't be renamed.
+        """
+        aside = next(path for path in (self.folder / f"old-{number}" for number in count(1)) if not path.exists())
+        aside.mkdir()
+        paths = [path for path in self.folder.iterdir() if not any(map(path.match, KEPT))]
+        # Python goes first and the settings go last, so that an interrupted move leaves an unusable environment.
+        for path in sorted(paths, key=lambda path: (path != self.bin, path == self.settings)):
+            path.rename(aside / path.name)
+        return aside
 
-def move_aside(environment: Path) -> Path:
-    """Move an environment's programs and packages into a new folder, and return that folder.
+    @contextmanager
+    def locked(self) -> "Iterator[None]":
+        """Keep other commands from changing the environment while the block runs."""
+        self.folder.resolve().mkdir(parents=True, exist_ok=True)
+        with (self.folder / LOCK).open("wb") as file:
+            if sys.platform == "win32":
+                import msvcrt
 
-    The folder is inside the environment, which may be a mounted volume that can't be renamed.
-    """
-    aside = next(path for path in (environment / f"old-{number}" for number in count(1)) if not path.exists())
-    aside.mkdir()
-    for pattern in PARTS:
-        for path in list(environment.glob(pattern)):
-            target = aside / path.relative_to(environment)
-            target.parent.mkdir(parents=True, exist_ok=True)
-            shutil.move(str(path), str(target))
-    return aside
+                msvcrt.locking(file.fileno(), msvcrt.LK_LOCK, 1)  # This fails after ten seconds.
+            else:
+                import fcntl
+
+                fcntl.flock(file, fcntl.LOCK_EX)
+            yield

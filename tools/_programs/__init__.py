@@ -1,1 +1,1 @@
-"""Wrappers for the outside programs that the build runs: uv, npm and Sphinx."""
+"""Wrappers for the outside programs that the build runs: npm and Sphinx."""
