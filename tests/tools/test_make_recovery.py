@@ -156,6 +156,7 @@ def test_a_startup_file_may_print(install):
 @pytest.mark.slow
 def test_an_environment_without_pip_gains_it_and_keeps_its_packages(install, monkeypatch):
     monkeypatch.setattr(make, "run", make_programs.run)
+    monkeypatch.setenv("PIP_NO_INDEX", "1")
     STAMP.unlink()
     install()
     subprocess.run([PYTHON, "-c", "import pandas, pip._internal"], check=True)
