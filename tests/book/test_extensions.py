@@ -247,9 +247,9 @@ def test_a_question_mark_stays_with_its_bet_and_a_unit_with_its_number(small_boo
     (small_book.folder / "conf.py").write_text(CONFIGURATION + 'extensions += ["bets", "units"]', encoding="utf-8")
     mark = "\N{FULLWIDTH QUESTION MARK}"
     chapter = json.loads(notebook("First"))
-    chapter["cells"][0]["source"] = f"# First\n\n**How long**{mark}40 ms, 3 servers, `5 ms`"
+    chapter["cells"][0]["source"] = f"# First\n\n**How long**{mark}40 ms, 3 servers, `5 ms`, log 1 1 2"
     chapter["cells"][1]["source"] = "my_bet = 1"
     assert small_book.build(first=json.dumps(chapter)).returncode == 0
     paragraph = small_book.page("chapters/topic/first").select_one("p:has(+ .bet)")
     assert paragraph.strong.get_text() == f"How long{mark}"
-    assert paragraph.get_text() == f"How long{mark}40\N{NO-BREAK SPACE}ms, 3 servers, 5 ms"
+    assert paragraph.get_text().replace("\N{NO-BREAK SPACE}", "~") == f"How long{mark}40~ms, 3 servers, 5 ms, log 1~1~2"
