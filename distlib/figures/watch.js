@@ -18,6 +18,7 @@
   function enter(state) {
     cancelAnimationFrame(request);
     figure.dataset.state = state;
+    addOne.ariaDisabled = state === "finished"; // It was "Skip to the end" a moment ago, and may get a second click.
     words.ariaLive = state === "playing" ? "off" : "polite";
     one(".ds-verdict").textContent = verdict;
   }
@@ -91,12 +92,13 @@
   }
   play.onclick = () => {
     if (figure.dataset.state === "playing") return enter("paused"), show(landed - 1);
-    if (landed === dots.length) reset();
-    run(PLAY_MS);
+    const isOver = landed === dots.length;
+    if (isOver) reset();
+    if (!(isOver && still.matches)) run(PLAY_MS); // A reader who wants no motion can now add the runs one at a time.
   };
   addOne.onclick = () => {
     if (figure.dataset.state === "playing") return finish();
-    if (landed === dots.length) reset();
+    if (landed === dots.length) return;
     enter("paused");
     drop(landed + 1, true);
     if (landed === dots.length) finish();
@@ -120,7 +122,7 @@
   // Otherwise JupyterLab takes these keys for its own commands.
   for (const control of [play, addOne, plot]) control.dataset.lmSuppressShortcuts = "true";
   for (const part of all("[hidden]")) part.hidden = false;
-  plot.ariaLabel = one(".ds-hint").textContent;
+  plot.ariaLabel = one(".ds-hint > span").textContent;
   one(".ds-card > .ds-scroll").tabIndex = -1;
   still.addEventListener("change", () => still.matches && finish());
   addEventListener("beforeprint", finish);

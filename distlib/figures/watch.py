@@ -116,8 +116,8 @@ class Watch(Interactive):
             f"{scroll_box(picture, f'{self.identifier}-run', run.words)}"
             f"<p><b data-runs='{len(trials.runs)}'>{escape(self.run.capitalize())} {number}</b> "
             f"<span>{escape(run.words)}</span><i hidden>Each run appears here, and falls into the plot as a dot.</i>"
-            "</p></div>"
-            '<p class="ds-hint" hidden>Pick any dot, or use the ← → keys.</p></div>'
+            '</p></div><p class="ds-hint" hidden>'
+            "<span>Pick any dot, or use the ← → keys.</span><span>Tap any dot to see its run.</span></p></div>"
         )
 
 

@@ -55,7 +55,7 @@ def test_the_controls_and_the_verdicts_are_translated():
     html = in_output(watch().html, Words(table_of(PROGRAM)).say)
     shown = re.sub(r"<(script|style)>.*?</\1>", "", html, flags=re.DOTALL)
     assert not re.findall(
-        r">(?:Run the|Pause|Continue|Replay|Add one|Skip|Pick|Each run|predicted|simulated)|too rare|chance", shown
+        r">(?:Run the|Pause|Continue|Replay|Add one|Skip|Pick|Tap|Each run|predicted|simulated)|too rare|chance", shown
     )
 
 
