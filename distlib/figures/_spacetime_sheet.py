@@ -17,6 +17,7 @@ from distlib.figures.spacetime_filter import Arrow, Band, _trigger
 from distlib.figures.spacetime_model import Partition, Period
 from distlib.figures.spacetime_symbols import _badge, arrowhead, cross, sample, sign
 from distlib.figures.svg import Drawing, Point, text_width
+from distlib.node import Node
 from distlib.node import words as timer_name
 from distlib.runtimes._lasso import Lasso
 from distlib.runtimes.trace import Event, Kind, Trace
@@ -332,7 +333,7 @@ class Sheet:
         x, y = self.lanes[mark.node], self.at(mark)
         glyph, tone = sign(mark)
         value = timer_name(mark.value) if mark.kind is Kind.TIMER else mark.value
-        what = f"{mark.kind.value} {'' if value is None else value}".strip()
+        what = f"{mark.kind.value} {'' if value is None or isinstance(value, Node) else value}".strip()
         self.front.append(svg.group([svg.moved(glyph, (x, y))], tone, tooltip=f"{what}, {self.when(mark)}"))
         self.boxes.append(Box(x - 8, y - 8, x + 8, y + 8))
         if mark.kind is Kind.SAVE:

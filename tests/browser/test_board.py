@@ -7,7 +7,7 @@ from dataclasses import dataclass, replace
 
 import pytest
 
-from distlib import explore, simulate
+from distlib import explore, simulate, spacetime
 from distlib.browser._board.board import Board
 from distlib.browser._board.display import Display
 from distlib.browser._board.displays.banks import Banks
@@ -86,6 +86,21 @@ def test_a_correct_protocol_recovers_from_a_crash_until_no_node_is_waiting():
         assert step in steps_offered(board.scene(run))
         run += step
     assert all(node["isUp"] and node["status"]["tone"] != "wait" for node in board.scene(run)["nodes"])
+
+
+def test_the_disk_of_a_node_that_saves_itself_shows_its_fields_without_its_class_or_its_name():
+    @dataclass(frozen=True)
+    class Broker(Node):
+        name: str
+        in_sync: tuple = ("b1", "b2")
+        log: tuple = ()
+
+        def on_start(self, saved):
+            return self, (Save(self),)
+
+    assert Display().disk("b2", Broker("b2")) == "in sync: b1, b2; log: none"
+    drawn = spacetime(simulate({"b2": Broker("b2")}, seed=1), "It saves itself.", every_step=True).html
+    assert "Broker(" not in drawn
 
 
 def test_a_card_has_no_disk_if_its_display_shows_nothing_that_it_saves():

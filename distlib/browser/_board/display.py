@@ -16,7 +16,7 @@ from dataclasses import fields, is_dataclass
 from typing import Any, NamedTuple, Protocol
 
 from distlib.figures.wording import words
-from distlib.node import World, spaced
+from distlib.node import Node, World, spaced
 from distlib.runtimes.trace import Kind
 
 _SYMBOLS = {
@@ -248,6 +248,9 @@ class Display:
 
     def disk(self, name: str, saved: Any) -> str:
         """Return a saved value as text. An empty string means that the disk is empty."""
+        if isinstance(saved, Node) and is_dataclass(saved):  # The card has the node's name already.
+            kept = [field.name for field in fields(saved) if field.repr and field.name != "name"]
+            return "; ".join(f"{field.replace('_', ' ')}: {plain(getattr(saved, field))}" for field in kept)
         text = "" if saved is None else plain(saved)
         return "" if text == "none" else text
 
