@@ -2,7 +2,18 @@
 
 from distlib.browser._board import assets
 
-SCRIPTS = (*assets.SCRIPTS, "puppets", "scenery", "tableau", "attack", "designer", "closing", "rounds", "position")
+SCRIPTS = (
+    *assets.SCRIPTS,
+    "puppets",
+    "scenery",
+    "tableau",
+    "attack",
+    "designer",
+    "closing",
+    "rounds",
+    "position",
+    "album",
+)
 """The scripts, in the order in which they must run."""
 STYLES = (*assets.STYLES, "scenery", "tableau", "rounds", "designer")
 FOLDERS = ("distlib/browser/static", "game/static")

@@ -64,6 +64,7 @@ def test_a_blueprint_can_be_failed_and_then_solved_by_keyboard_on_a_phones_scree
         expect(board.locator(".db-takeaway")).to_contain_text(games.takeaway(name).text)
         assert screen.evaluate(OVERFLOW) == 0, name
         board.locator("[data-do=close]").click()
+        screen.wait_for(state="hidden")
 
 
 def test_the_covers_blueprint_works_from_a_file_and_leads_to_the_third_round(page, book):

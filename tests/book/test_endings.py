@@ -17,14 +17,18 @@ def win_the_cover(page):
     page.set_viewport_size(PHONE)
     page.goto("/book/index.html")
     board = page.locator(".board-place")
-    board.locator("[data-do=leave]").click()
-    win_by_keyboard(board)
+    board.get_by_role("button", name="Next step").click()
+    expect(page.locator("dialog:modal")).to_have_count(0)  # The game takes over the screen only at the player's turn.
+    board.get_by_role("button", name="Your turn").press("Enter")
+    expect(page.locator("dialog:modal .db-letter:focus")).to_have_count(1)
+    assert "Broken in 9 steps" in win_by_keyboard(board)
     return board
 
 
 @pytest.mark.browser
 def test_a_win_on_a_phone_shows_the_characters_and_the_next_rounds_button_without_scrolling(page):
     board = win_the_cover(page)
+    expect(board.locator(".db-layout")).to_be_in_viewport(ratio=0.99)
     expect(board.locator(".db-puppet").first).to_be_in_viewport()
     expect(board.locator(".db-card").first).not_to_be_in_viewport(ratio=0.1)
     assert "committed" in board.locator(".db-stage").aria_snapshot()

@@ -12,7 +12,7 @@ SHOP = "[data-boards=a-shop-and-its-warehouse]"
 ON_SCREEN = """const isOnScreen = ({ top, bottom }) => top < innerHeight && bottom > 0;
   await until(() => atRest() && visible(place, "[data-do]").length && isOnScreen(place.getBoundingClientRect()));"""
 WORDS = """const parts = `.db-title, .db-goal, .db-stake, .db-card, .db-envelope, .db-todo, .db-verdict,
-    .db-position, .db-decisions, .db-version, .db-takeaway`;
+    .db-position, .db-decisions, .db-version, .db-takeaway, .db-photo > b`;
   return visible(place, parts).map((part) => part.innerText).sort()"""
 BUTTONS = """return visible(place, "[data-do]").map((button) => `${button.dataset.do} ${button.ariaPressed}`).sort()"""
 FOLLOW_THE_HINTS = """for (let next; !visible(place, ".db-verdict").length; next?.click()) {
@@ -41,7 +41,9 @@ def test_every_round_of_a_puzzle_survives_from_its_first_moment(visitor):
     board = tab.part(HORSE)
     board.press(*OPENING, "plug", *ENDING, "round 2")
     board.shows("Round 2")
-    board.press("Skip round")
+    board.press("hint", "hint")
+    board.do(FOLLOW_THE_HINTS)
+    board.press("onward")
     board.shows("Round 3")
     assert_that_a_reload_keeps(tab, board)
 
@@ -55,6 +57,9 @@ def test_every_round_of_a_puzzle_survives_from_its_first_moment(visitor):
     board.press("onward")
     board.shows("Puzzle complete")
     assert_that_a_reload_keeps(tab, board)
+    tab.switch_language()
+    headlines = board.do(ON_SCREEN + "return visible(place, '.db-photo > b').map((one) => one.innerText)")
+    assert [headline.isascii() for headline in headlines] == [False, False]  # The album has both wins, in Chinese.
     board.press("back")
     assert board.do("return visible(place, '.db-verdict').length")  # The first round is still won.
 
@@ -146,6 +151,7 @@ def test_a_phones_poster_says_that_a_game_will_go_on(page):
     page.locator(HORSE).get_by_role("button", name="Play it").click()
     Part(page.evaluate, "dialog.db-screen", "").press(*OPENING)
     page.locator(".db-todo:visible").wait_for()
+    page.go_back()
     page.reload()
     page.locator(HORSE).evaluate("place => { place.dataset.wanted = ''; place.scrollIntoView(); }")
     page.get_by_role("button", name="Continue your game").click()

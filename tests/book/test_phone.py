@@ -84,6 +84,7 @@ def test_a_puzzle_fits_the_screen_with_no_face_or_button_covered_and_each_envelo
             assert not board.locator(".db-stage").evaluate(COVERED_BUTTONS), name
             assert board.locator("dialog").evaluate("screen => screen.scrollHeight <= screen.clientHeight"), name
         phone.keyboard.press("Escape")
+        board.locator("dialog").wait_for(state="hidden")
 
 
 def test_the_cards_stay_still_during_a_game(phone):
@@ -127,19 +128,42 @@ def test_two_replies_each_wait_on_their_senders_side_and_stay_there(phone):
     assert replies["p2"].bounding_box() == before
 
 
-def test_closing_a_puzzle_shows_its_poster_and_its_whole_story_and_keeps_the_moves(phone):
+def test_a_puzzles_whole_story_can_be_read_during_the_game_and_on_its_poster_which_keeps_the_moves(phone):
     phone.goto("/book/puzzles.html")
     board = enter(phone, "one-yes")
     press(board, "lose coordinator>p1")
     expect(board.locator(".db-envelope")).to_have_count(1)
     assert not barriers_in_either_theme(phone)
+    story = games.display("one yes").story
+    board.get_by_role("button", name="Story").press("Enter")
+    expect(board.get_by_role("dialog", name="Story").locator(".db-story")).to_have_text(story, use_inner_text=True)
+    phone.keyboard.press("Enter")
+    expect(board.get_by_role("button", name="Story")).to_be_focused()
     board.get_by_role("button", name="Close the game").click()
-    expect(board.locator(".db-story:visible")).to_have_text(games.display("one yes").story, use_inner_text=True)
+    board.locator("dialog").wait_for(state="hidden")
+    expect(board.locator(".db-story:visible")).to_have_text(story, use_inner_text=True)
     expect(board.locator(".db-poster [data-key=Lola] .db-puppet")).to_be_visible()
     expect(board.get_by_role("button", name="Play")).to_be_focused()
     assert not barriers_in_either_theme(phone)
     phone.keyboard.press("Enter")
     expect(board.locator(".db-envelope:visible")).to_have_count(1)
+
+
+def test_back_closes_a_game_and_forward_or_a_reload_opens_it_again(phone):
+    phone.goto("/book/index.html")
+    entries, game = phone.evaluate("history.length"), phone.locator("dialog:modal")
+    phone.get_by_role("button", name="Your turn").click()
+    press(game, "deliver coordinator>p1")
+    vote = phone.locator("[aria-busy=false] [data-do^='deliver p1>']")
+    vote.wait_for()
+    for move, screens in ((phone.go_back, 0), (phone.go_forward, 1), (phone.reload, 1), (phone.go_back, 0)):
+        move()
+        expect(game).to_have_count(screens)
+        expect(vote).to_be_visible()
+    phone.get_by_role("button", name="Undo").click()
+    phone.get_by_role("button", name="Close the game").evaluate("close => { close.click(); close.click(); }")
+    expect(phone.locator("dialog:modal")).to_have_count(0)
+    assert phone.evaluate("[history.length, history.state.screen]") == [entries + 1, None]
 
 
 def test_a_puzzle_that_is_won_on_a_phone_is_remembered_and_leads_to_the_next(phone):
@@ -154,33 +178,12 @@ def test_a_puzzle_that_is_won_on_a_phone_is_remembered_and_leads_to_the_next(pho
     expect(phone.locator(".solved-count")).to_contain_text("You have solved 1 of")
 
 
-def test_the_story_can_be_read_again_in_the_middle_of_a_game(phone):
-    phone.goto("/book/puzzles.html")
-    board = enter(phone, "one-yes")
-    story = str(board.locator(".db-poster .db-story").text_content())
-    board.get_by_role("button", name="Story").press("Enter")
-    expect(board.get_by_role("dialog", name="Story").locator(".db-story")).to_have_text(story, use_inner_text=True)
-    phone.keyboard.press("Enter")
-    expect(board.get_by_role("button", name="Story")).to_be_focused()
-
-
 def test_a_shared_run_opens_full_screen(phone):
     phone.goto("/book/puzzles.html")
     board = enter(phone, "one-yes")
     win_by_keyboard(board)
     replay_to_the_end(board, copied_link(board))
     expect(phone.locator("dialog:modal .db-verdict")).to_have_text("Lola in custard")
-
-
-def test_the_cover_takes_over_the_screen_only_when_the_player_takes_a_turn(phone):
-    phone.goto("/book/index.html")
-    board = phone.locator(".board-place")
-    board.get_by_role("button", name="Next step").click()
-    expect(phone.locator("dialog:modal")).to_have_count(0)
-    board.get_by_role("button", name="Your turn").press("Enter")
-    expect(phone.locator("dialog:modal .db-letter:focus")).to_have_count(1)
-    assert "Broken in 9 steps" in win_by_keyboard(board)
-    expect(board.locator(".db-layout")).to_be_in_viewport(ratio=0.99)
 
 
 def test_the_covers_normal_run_fits_the_first_screen_and_stays_still(phone):

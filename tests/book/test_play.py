@@ -390,6 +390,7 @@ def test_the_board_explains_envelopes_only_once_one_is_in_flight(page):
 
 def test_the_covers_third_round_is_won_by_keyboard_and_unlocks_the_stress_test(page):
     board = return_to_the_cover(page)
+    win_by_keyboard(board)
     tabs = board.locator(".board-levels button")
     expect(tabs).to_have_text(["Rounds 1–2", "Round 3"])
     tabs.last.press("Enter")
@@ -399,6 +400,7 @@ def test_the_covers_third_round_is_won_by_keyboard_and_unlocks_the_stress_test(p
     expect(board.locator(".db-takeaway")).to_contain_text("idempotent")
     page.reload()
     expect(tabs).to_have_text(["Rounds 1–2", "Round 3", "Round 4"])
+    expect(board.locator(".db-photo > b")).to_have_text(["$40 vanished", re.compile(r"\$40 .*")])
 
 
 def test_the_replay_of_a_prelude_does_not_call_a_hidden_message_a_duplicate(page):

@@ -9,7 +9,6 @@ book.levels = {};
   const folder = new URL("../boards/", document.currentScript.src);
   const places = [...document.querySelectorAll(".board-place")];
   const screens = new Map(); // on a phone, each place has one
-  let firstGame; // the cover's, once it has been shown
   const namesOf = (place) => place.dataset.boards.split(" ");
 
   const listed = (key) => [book.store.get(key) ?? []].flat();
@@ -49,6 +48,9 @@ book.levels = {};
     return downloads.get(name);
   };
 
+  const album = new dsBoard.Album(book.visit.get("wins") ?? {}, load);
+  book.visit.keep("wins", () => album.wins);
+
   /* The cover's first game leads to its second by way of a design round. Winning that leads to the third. */
   const onTheCover = (place, name) => {
     const [hasty, twice, careful] = namesOf(place);
@@ -64,7 +66,7 @@ book.levels = {};
     };
     const isSolved = Boolean(book.store.get(SOLVED + name));
     if (name === hasty) return { ...exits, isSolved, opensNormally: !isSolved, showsDeadEnds: true, sequel: { label: "Round 3: make $40 appear", go: goTo(twice) } };
-    const prequel = firstGame && { game: firstGame, go: goTo(hasty) };
+    const prequel = { photo: album.photoOf(hasty), go: goTo(hasty) };
     const later = { ...exits, prequel, isPuzzle: true, isSolved };
     if (name === careful) return { ...later, round: 4 };
     return { ...later, round: 3, showsDeadEnds: true, onward: { label: "Round 4: the stress test", go: goTo(careful) } };
@@ -75,10 +77,7 @@ book.levels = {};
     const here = places.indexOf(place);
     const others = [...places.slice(here + 1), ...places.slice(0, here)].map((other) => other.closest("section"));
     const next = () => others.find((section) => !section.matches(".solved")) ?? others[0];
-    const go = () => {
-      screens.get(place)?.close();
-      location.assign(`#${next().id}`);
-    };
+    const go = () => (screens.has(place) ? screens.get(place).leaveFor(`#${next().id}`) : location.assign(`#${next().id}`));
     const chapter = place.closest("section").querySelector(".why a[href*='chapters/']");
     return {
       isSolved: Boolean(place.closest(".solved")),
@@ -114,7 +113,7 @@ book.levels = {};
     const screen = new book.Screen(place);
     screens.set(place, screen);
     const enter = screen.advertise(level, () => start(screen.host, level.title), { isKept });
-    return options.run && !isKept && enter();
+    return (screen.isInHistory || (options.run && !isKept)) && enter();
   };
 
   /* On a phone, the cover's normal run plays in the page, and the game takes over the screen at the player's first move. */
@@ -124,11 +123,11 @@ book.levels = {};
       screens.set(place, screen);
       const isMove = (target) => target.closest("[data-do=accept], [data-do=leave], [data-mode=play] [data-do], .db-designer [data-do]");
       screen.host.addEventListener("click", ({ target }) => isMove(target) && screen.open(), true);
+      if (screen.isInHistory) screen.open();
     }
     const host = screens.get(place)?.host ?? place;
     const game = play(place, host, level, { ...options, ...onTheCover(place, name) });
     const [first] = namesOf(place);
-    if (name === first) firstGame = game;
     /* A first visit has one path. */
     if (name !== first || book.store.get(SOLVED + first)) host.prepend(tabs(place, name));
     return game;
@@ -146,6 +145,8 @@ book.levels = {};
     }
     const options = { run, isKept, ticks: listed(TRIED + name), link: (position) => book.link.write("d", { board: name, position }) };
     options.load = (change) => load(`${name}-${change}`);
+    options.photo = album.photoOf(name);
+    options.photoOf = (change) => album.photoOf(`${name}-${change}`);
     return (place.closest(".puzzle") ? showPuzzle : showCover)(place, level, options, name);
   };
 

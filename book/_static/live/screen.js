@@ -1,8 +1,17 @@
 /* On a phone, a game is played in a dialog that fills the screen, so that the page never scrolls under the player's thumb.
- * A poster tells a puzzle's story in the page, and opens that dialog. */
+ * A poster tells a puzzle's story in the page, and opens that dialog.
+ *
+ * The dialog looks like a page of its own, so it has an entry in the history. Back closes it, and Forward or a reload opens it. */
 "use strict";
 {
   const { el, button, text } = dsBoard;
+
+  /* Sphinx clears the history's entry when the page has been parsed. */
+  const keepEntry = () => {
+    const { screen } = history.state ?? {};
+    addEventListener("DOMContentLoaded", () => history.replaceState({ ...history.state, screen }, ""));
+  };
+  addEventListener("DOMContentLoaded", keepEntry, { capture: true });
 
   book.Screen = class {
     static get isWanted() {
@@ -14,14 +23,29 @@
       this.place = place;
       this.host = el(".host");
       const close = button("close", () => this.close(), { symbol: "cross", label: text("close") });
-      this.dialog = el("dialog.screen", { "aria-label": text("board"), close: () => this.restore() }, el(".board.exit", {}, close));
+      const cancel = (event) => {
+        event.preventDefault();
+        this.close();
+      };
+      this.dialog = el("dialog.screen", { "aria-label": text("board"), cancel, close: () => this.restore() }, el(".board.exit", {}, close));
       place.replaceChildren(this.host, this.dialog);
-      /* A link has led elsewhere in the page. */
-      addEventListener("hashchange", () => this.close());
+      this.enter = () => this.open();
+      this.isClosing = false;
+      addEventListener("popstate", () => {
+        this.isClosing = false;
+        if (!this.isInHistory) this.dialog.close();
+        else if (this.dialog.isConnected) this.enter(); // A shared link may have replaced this screen.
+      });
+    }
+
+    /* Whether the history's current entry is this screen's. */
+    get isInHistory() {
+      return history.state?.screen === this.place.dataset.boards;
     }
 
     open() {
       if (this.dialog.open) return;
+      if (!this.isInHistory) history.pushState({ ...history.state, screen: this.place.dataset.boards }, "");
       /* The page behind the dialog keeps its length. */
       this.place.style.minHeight = `${this.place.offsetHeight}px`;
       this.dialog.prepend(this.host);
@@ -29,7 +53,15 @@
     }
 
     close() {
+      if (!this.isClosing) history.back(); // A second press would leave the page.
+      this.isClosing = true;
+    }
+
+    /* Close the screen, and give its entry in the history to another address in this page. */
+    leaveFor(address) {
+      history.replaceState({ ...history.state, screen: undefined }, "");
       this.dialog.close();
+      location.replace(address);
     }
 
     restore() {
@@ -60,6 +92,7 @@
       const engineer = el(".opponent", {}, dsBoard.drawEngineer({ mood: "smug", words: level.boast }));
       const poster = el(".poster", {}, picture, dsBoard.storyOf(level), engineer, el(".goal", {}, dsBoard.goalOf(level)), el(".actions", {}, actions));
       this.place.prepend(el(".board", {}, poster));
+      this.enter = play;
       return play;
     }
   };

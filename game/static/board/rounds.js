@@ -100,12 +100,12 @@
       const place = this.mount(el(""));
       place.addEventListener("boardwon", (event) => {
         event.stopPropagation(); // it would count as a win of the first round
-        change.ending = round.ending;
         this.credit(change, event.detail);
       });
       const onward = this.entrance(position);
       const link = (shown) => this.game.options.link({ ...shown, change: change.star });
-      const options = { run, link, onward, skip: onward.go, isPuzzle: true, par: level.search.distance, rounds: this };
+      const photo = this.game.options.photoOf(position + 1);
+      const options = { run, link, photo, onward, skip: onward.go, isPuzzle: true, par: level.search.distance, rounds: this };
       const round = dsBoard.play(place, { ...level, title: text("roundTitle", { number: position + 2, title: level.title }) }, options);
       this.describeShown = () => ({ ...dsBoard.ownPositionOf(round), change: change.star });
       if (this.isQuiet) return;
@@ -124,24 +124,25 @@
     /* Return to the `screen` of a position. Each of them depends on the player's design, if there is one. */
     async reopen(screen, attack) {
       if (screen !== "closing" || this.draft) await this.design();
-      if (screen === "closing") this.finish();
+      if (screen === "closing") await this.finish();
       else if (screen === "attack" && this.designer?.design) this.designer.ship().pauseAt(attack);
     }
 
     /* Show the closing screen, from which every round can be played again. */
-    finish() {
+    async finish() {
       const { game } = this;
       const { level, options } = game;
       const { prequel } = options;
-      const rounds = [
-        ...(prequel ? [{ action: "prequel", number: 1, go: prequel.go, ending: prequel.game.ending }] : []),
-        { action: "back", number: options.round ?? 1, go: () => this.returnToFirstRound(), ending: game.ending },
-        ...this.changes.map(({ ending }, place) => ({ action: `change ${place}`, number: place + 2, go: () => this.deploy(place), ending })),
+      this.describeShown = () => ({ screen: "closing" });
+      const played = [
+        ...(prequel ? [{ action: "prequel", number: 1, ...prequel }] : []),
+        { action: "back", number: options.round ?? 1, go: () => this.returnToFirstRound(), photo: options.photo },
+        ...this.changes.map((_, place) => ({ action: `change ${place}`, number: place + 2, go: () => this.deploy(place), photo: options.photoOf(place + 1) })),
       ];
-      const happyRun = this.designer?.winner?.attack ?? (prequel?.game ?? game).level.normalRun;
+      const rounds = await Promise.all(played.map(async (round) => ({ ...round, ending: await round.photo.develop() })));
+      const happyRun = this.designer?.winner?.attack ?? ((await prequel?.photo.level()) ?? level).normalRun;
       const happyEnding = (happyRun.at(-1)?.scene ?? level.opening).tableau;
       const screen = dsBoard.drawClosing(game, { rounds, happyEnding, redesign: level.hasBlueprint && (() => this.design()) });
-      this.describeShown = () => ({ screen: "closing" });
       this.show(screen, text("puzzleComplete"), "[data-do=onward]");
       if (!this.isQuiet) dsBoard.confetti(screen.firstChild);
     }

@@ -29,7 +29,6 @@
       this.isGuided = this.wasGuided = this.wasNudged = this.awaitsApplause = this.hasGuessedWrongly = false;
       this.isBorrowed = false; // whether the run on the board is somebody else's
       this.isDecided = this.isSolved; // whether the player knows if the protocol can be broken
-      this.ending = undefined; // the headline and the tableau of the latest win
       this.movesMade = 0; // including those that have been undone
       this.rounds = options.load && level.changes ? new dsBoard.Rounds(this) : null;
     }
@@ -322,9 +321,7 @@
     }
 
     report() {
-      const { breach, won } = this;
-      const { tableau } = (breach && this.guarantees.picture) || this.run.now.scene;
-      if (breach || won) this.ending = { headline: (breach ?? won).harm, tableau };
+      if (this.breach || this.won) this.options.photo?.take(this);
       this.awaitsApplause = this.isDecided = true;
       this.isSolved ||= !this.wasHelped;
       const detail = { isSolved: !this.wasHelped, run: this.steps };
@@ -551,7 +548,9 @@
    * load           takes the number of a later level, and returns a promise of it; this enables the later rounds
    * round          the number of this round, if it isn't the first
    * sequel         a button that replaces the closing screen, once the player has designed a fix that holds
-   * prequel        the {game} that led to this one, and a function {go} that returns to it, for the closing screen
+   * photo          this round's place in the closing screen's album; see game/static/board/album.js
+   * photoOf        takes the number of a later level, and returns its place in that album
+   * prequel        the {photo} of the game that led to this one, and a function {go} that returns to it
    * isSolved       whether the second round is open from the start
    * starred        the numbers of the stars that changes have earned before; without it, there are no stars
    * rounds         the Rounds that have opened this game, if it is a later round
