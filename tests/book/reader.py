@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from functools import cache
+from pathlib import Path
 from typing import Literal
 
 import pytest
@@ -78,56 +79,40 @@ WCAG = {"wcag2a", "wcag2aa", "wcag21a", "wcag21aa"}
 FURTHER_RULES = ("label-content-name-mismatch", "empty-table-header", "landmark-unique", "region")
 SERIOUS = {"serious", "critical"}
 
-# Measuring contrast is slow, and a chapter has thousands of pieces of text in a few dozen styles. Of those that have
-# the same style and the same backgrounds, only the first is measured. Text in a figure or on a board is always
-# measured, because it may overlap other things.
-SKIP_REPEATED_STYLES = """;{
-  const PROPERTIES = ["color", "backgroundColor", "backgroundImage", "opacity", "fontSize", "fontWeight"];
-  const styles = new Map([[null, ""]]);
-  const styleOf = (element) => {
-    if (!styles.has(element)) {
-      const computed = getComputedStyle(element);
-      styles.set(element, styleOf(element.parentElement) + PROPERTIES.map((name) => computed[name]));
-    }
-    return styles.get(element);
-  };
-  const seen = new Set();
-  for (const element of document.querySelectorAll("article :not(svg *, .db-board *)")) {
-    const words = [...element.childNodes].map((node) => (node instanceof Text ? node.data : "")).join("");
-    // axe-core reaches no verdict on hidden text, a single character or punctuation.
-    const isJudged = /\\w\\w/.test(words) && element.checkVisibility({ visibilityProperty: true });
-    element.toggleAttribute("data-repeated", seen.has(styleOf(element)));
-    if (isJudged) seen.add(styleOf(element));
-  }
-  axe.configure({ rules: [{ id: "color-contrast", selector: ":not([data-repeated])" }] });
-}"""
-
 
 @cache
 def axe_script() -> str:
     archives = downloaded(AXE)
     assert archives, "axe-core could not be downloaded from npm"
-    return read(archives["axe-core"], "axe.min.js").decode()
+    own = Path(__file__).with_name("barriers.js").read_text(encoding="utf-8")
+    return f"{read(archives['axe-core'], 'axe.min.js').decode()};\n{own};undefined"
 
 
-def barriers(page: Page, *rules: str) -> list[str]:
-    """Return the violations of WCAG 2.1 AA and of `FURTHER_RULES`, and any serious ones. `rules` limits the search."""
-    chosen = {"runOnly": list(rules)} if rules else {"rules": {rule: {"enabled": True} for rule in FURTHER_RULES}}
-    # Preloading would fetch the style sheets again, and only the rules for media and orientation need it.
-    options = {"resultTypes": ["violations"], "preload": False} | chosen
-    page.evaluate(axe_script() + SKIP_REPEATED_STYLES)
-    return [
+def barriers(page: Page, *rules: str, cleared: set[str] | None = None) -> list[str]:
+    """Return the violations of WCAG 2.1 AA and of `FURTHER_RULES`, and any serious ones. `rules` limits the search.
+
+    Measuring contrast is slow, and the pages share most of their styles. Text whose style is in `cleared` isn't
+    measured again, and if the page has no violations, its styles are added to that set.
+    """
+    if not page.evaluate("'barriers' in window"):
+        page.evaluate(axe_script())
+    options = {"only": rules, "further": FURTHER_RULES, "cleared": [*(cleared or ())]}
+    result = page.evaluate("options => barriers(options)", options)
+    found = [
         f"{one['id']}: {one['nodes'][0]['html'][:120]}"
-        for one in page.evaluate("async options => (await axe.run(options)).violations", options)
+        for one in result["violations"]
         if WCAG & {*one["tags"]} or one["id"] in FURTHER_RULES or one["impact"] in SERIOUS
     ]
+    if cleared is not None and not found:
+        cleared.update(result["styles"])
+    return found
 
 
-def barriers_in_either_theme(page: Page) -> list[str]:
+def barriers_in_either_theme(page: Page, cleared: set[str] | None = None) -> list[str]:
     """Return the violations of a page in the light theme, and then those in the dark one, where only colours differ."""
-    found = barriers(page)
+    found = barriers(page, cleared=cleared)
     switch_theme(page, "dark")
-    found += barriers(page, "color-contrast")
+    found += barriers(page, "color-contrast", cleared=cleared)
     switch_theme(page, "light")
     return found
 
@@ -157,13 +142,17 @@ def collisions(page: Page) -> list[str]:
     return [*page.locator("article svg:visible").evaluate_all(COLLISIONS)]
 
 
-VISIBLE_DRAWINGS = "drawings => drawings.filter(d => d.getClientRects().length).map(d => d.outerHTML).join('')"
+FOCUS_AND_LOOK = """(dial) => {
+  dial.focus({ preventScroll: true });
+  const figure = dial.closest("figure");
+  const drawings = [...figure.querySelectorAll("svg")].filter((drawing) => drawing.getClientRects().length);
+  return [figure.innerText, drawings.map((drawing) => drawing.outerHTML).join(""), +dial.value >= +dial.max];
+}"""
 
 
 def turn(dial: Locator) -> tuple[bool, bool]:
     """Press an arrow key on a dial, and return whether the figure's text changed and whether its drawing changed."""
-    figure = dial.locator("xpath=ancestor::figure[1]")
-    before = figure.inner_text(), figure.locator("svg").evaluate_all(VISIBLE_DRAWINGS)
-    dial.press("ArrowLeft" if dial.evaluate("dial => Number(dial.value) >= Number(dial.max)") else "ArrowRight")
-    after = figure.inner_text(), figure.locator("svg").evaluate_all(VISIBLE_DRAWINGS)
-    return after[0] != before[0], after[1] != before[1]
+    text, drawing, is_at_its_end = dial.evaluate(FOCUS_AND_LOOK)
+    dial.page.keyboard.press("ArrowLeft" if is_at_its_end else "ArrowRight")
+    new_text, new_drawing, _ = dial.evaluate(FOCUS_AND_LOOK)
+    return new_text != text, new_drawing != drawing

@@ -1,17 +1,21 @@
 """The checks that every built page must pass in a browser.
 
 Loading a page takes longer than most checks, so the tests of one page share a window: over HTTP, where its cells are
-live, on a light desktop.
+live, on a light desktop. They change its theme and its width in place.
 """
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
+from functools import cache
+from pathlib import Path
 from typing import NamedTuple
 
 import pytest
 from playwright.sync_api import Browser, Page
 
+from tests.book.page_rules import TOKEN
 from tests.book.reader import (
     DESK,
     ON_A_PHONE,
@@ -27,6 +31,7 @@ from tests.repository import require_none
 
 pytestmark = pytest.mark.browser
 
+EVERY_PAGE = [*PAGES, "search", "genindex"]
 LARGEST_SHIFT = 0.05  # half the usual threshold for a good cumulative layout shift
 WATCH_SHIFTS = """
   window.shifted = 0;
@@ -42,6 +47,11 @@ DIALS = "article .ds-dial input[type=range]:not(.calculator-in-notebook *)"
 CHAPTER = "chapters/transactions/two_phase_commit"
 LAID_OUT_ON_LOADING = ("book/index", "book/puzzles")
 """The pages whose boards choose between a desktop's layout and a phone's when they load."""
+SCRIPT = re.compile(r'(?s)<script(?:[^>]* src="(?:\.\./)*([^"?]*)|([^>]*>.{20}))')
+"""Identifies a script by its file, or by its first characters, because a figure's script goes on with its data."""
+NOT_FOR_FIGURES = re.compile(
+    r'<script [^>]*src="[^"]*_static/(mathjax|board|live|purify|kernel|replay)\b[^>]*></script>'
+)
 
 
 class Visit(NamedTuple):
@@ -50,7 +60,7 @@ class Visit(NamedTuple):
     shift: float
 
 
-@pytest.fixture(scope="module", params=[*PAGES, "search"])
+@pytest.fixture(scope="module", params=EVERY_PAGE)
 def visit(request: pytest.FixtureRequest, browser: Browser, origins: dict[str, str]) -> Iterator[Visit]:
     """Open a page, and note how far its layout shifted before any bet was revealed."""
     reader = Reader(browser, origins["http"], "light", DESK)
@@ -60,6 +70,12 @@ def visit(request: pytest.FixtureRequest, browser: Browser, origins: dict[str, s
     reader.page.evaluate(OPEN)
     yield Visit(request.param, reader, shift)
     reader.context.close()
+
+
+@pytest.fixture(scope="module")
+def cleared() -> set[str]:
+    """Return the styles of text whose contrast is sufficient on a page that has been checked."""
+    return set()
 
 
 def assert_every_formula_is_drawn(page: Page) -> None:
@@ -85,6 +101,11 @@ def test_every_dial_responds_to_the_keyboard(visit):
 
 
 @pytest.mark.style
+def test_a_page_has_no_accessibility_violations_in_either_theme(visit, cleared):
+    require_none(barriers_in_either_theme(visit.reader.page, cleared), "Remove these barriers to accessibility")
+
+
+@pytest.mark.style
 def test_a_page_does_not_scroll_sideways_on_a_narrow_phone(visit):
     page = visit.reader.page
     page.set_viewport_size(PHONE)
@@ -103,13 +124,23 @@ def test_a_page_makes_no_external_requests_and_logs_no_errors(visit, request):
     assert visit.reader.foreign == [], f"Copy {visit.reader.foreign} into the book, to work offline."
 
 
-@pytest.mark.parametrize("name", [*PAGES, "search", "genindex"])
-def test_a_page_works_from_a_file_and_has_no_accessibility_violations_in_either_theme(reader, name, request):
+@cache
+def smallest_page_for_each_script(book: Path) -> set[str]:
+    pages = {name: path.read_text(encoding="utf-8") for name in EVERY_PAGE if (path := book / f"{name}.html").exists()}
+    largest_first = sorted(pages, key=lambda name: len(pages[name]), reverse=True)
+    return {*{script: name for name in largest_first for script in SCRIPT.findall(pages[name])}.values()}
+
+
+@pytest.mark.parametrize("name", EVERY_PAGE)
+def test_a_page_works_from_a_file(book, name, cleared, request):
+    if name not in smallest_page_for_each_script(book):
+        pytest.skip("only scripts work differently from a file, and smaller pages have the same ones")
+    reader = request.getfixturevalue("reader")
     page = reader.open(f"{name}.html")
     assert_every_formula_is_drawn(page)
     assert reader.complaints == [], "Correct the output or the HTML that causes these errors."
     request.applymarker("style")
-    require_none(barriers_in_either_theme(page), "Remove these barriers to accessibility")
+    require_none(barriers_in_either_theme(page, cleared), "Remove these barriers to accessibility")
     assert reader.complaints == [], f"Correct the cause of {reader.complaints}."
     assert reader.foreign == [], f"Copy {reader.foreign} into the book, to work offline."
 
@@ -119,10 +150,15 @@ def test_a_dial_responds_on_a_phone(reader):
     assert turn(reader.open(f"{CHAPTER}.html").locator(DIALS).first) == (True, True)
 
 
-@pytest.mark.parametrize("reader", [("file", "light", {"width": 390, "height": 844})], indirect=True, ids=["phone"])
 @pytest.mark.parametrize("name", PAGES)
 @pytest.mark.chinese
-def test_no_labels_collide_in_the_chinese_figures_on_a_phone(reader, book, name):
-    if name != CHAPTER and "<text" not in (book / f"zh/{name}.html").read_text(encoding="utf-8"):
+def test_no_labels_collide_in_the_chinese_figures_on_a_phone(book, name, request):
+    html = (book / f"zh/{name}.html").read_text(encoding="utf-8")
+    if name != CHAPTER and "<text" not in html:
         pytest.skip("this page has no labelled figures")
+    # Formulas, editors and highlighted code take most of the time that a page needs to load, and move no label.
+    lighter = TOKEN.sub(r"\1", NOT_FOR_FIGURES.sub("", html))
+    reader = request.getfixturevalue("reader")
+    reader.page.set_viewport_size({"width": 390, "height": 844})
+    reader.page.route("**/*.html", lambda route: route.fulfill(body=lighter, content_type="text/html; charset=utf-8"))
     assert not collisions(reader.open(f"zh/{name}.html"))
