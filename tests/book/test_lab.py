@@ -8,6 +8,7 @@ import shutil
 import subprocess
 import sys
 from collections.abc import Iterator
+from contextlib import contextmanager
 from pathlib import Path
 
 import nbformat
@@ -24,10 +25,10 @@ from tools.site.check import PANEL
 pytestmark = pytest.mark.browser
 
 
-@pytest.fixture
-def address(tmp_path: Path) -> Iterator[str]:
-    """Start JupyterLab on a private copy of the book, and return the URL that it prints."""
-    command = [sys.executable, "-m", "tools.lab", str(tmp_path / "workbook"), "--no-browser"]
+@contextmanager
+def jupyterlab(workbook: Path) -> Iterator[str]:
+    """Start JupyterLab on a private copy of the book, and yield the URL that it prints."""
+    command = [sys.executable, "-m", "tools.lab", str(workbook), "--no-browser"]
     command.append("--expose-app-in-browser")
     with subprocess.Popen(command, cwd=ROOT, stdout=subprocess.PIPE, text=True) as lab:
         try:
@@ -42,6 +43,32 @@ def address(tmp_path: Path) -> Iterator[str]:
                 lab.wait(timeout=60)
             finally:
                 lab.kill()
+
+
+@pytest.fixture(scope="module")
+def workbook(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    return tmp_path_factory.mktemp("lab") / "workbook"
+
+
+@pytest.fixture(scope="module")
+def shared_address(workbook: Path) -> Iterator[str]:
+    with jupyterlab(workbook) as address:
+        yield address
+
+
+@pytest.fixture
+def address(shared_address: str, workbook: Path) -> str:
+    """Return the URL of a JupyterLab that the tests share, after making it forget which files were open."""
+    for workspace in workbook.glob(".jupyter/lab/workspaces/*"):
+        workspace.unlink()
+    return shared_address
+
+
+@pytest.fixture
+def own_address(tmp_path: Path) -> Iterator[str]:
+    """Return the URL of a new JupyterLab, for a test that saves a chapter."""
+    with jupyterlab(tmp_path / "workbook") as address:
+        yield address
 
 
 def cell(page: Page, words: str) -> Locator:
@@ -68,10 +95,10 @@ def change(page: Page, line: str, new: str) -> None:
     page.keyboard.insert_text(new)
 
 
-def test_a_reader_can_run_edit_save_and_reopen_a_chapter(browser: Browser, address: str) -> None:
-    reader = Reader(browser, address, "light", DESK)
+def test_a_reader_can_run_edit_save_and_reopen_a_chapter(browser: Browser, own_address: str) -> None:
+    reader = Reader(browser, own_address, "light", DESK)
     page = reader.page
-    page.goto(address)
+    page.goto(own_address)
     page.get_by_role("link", name="Two-phase commit", exact=True).click()
     # An untrusted notebook would show images, which don't follow the theme.
     expect(cell(page, "tpc.crash_dial").locator(".ds-figure svg")).to_be_visible()
@@ -115,9 +142,9 @@ def test_a_reader_can_run_edit_save_and_reopen_a_chapter(browser: Browser, addre
     reader.context.close()
 
 
-def test_jupyterlab_does_not_load_the_kernel_that_make_site_installs(browser, address, tmp_path):
+def test_jupyterlab_does_not_load_the_kernel_that_make_site_installs(browser, address, workbook):
     name = "@jupyterlite/pyodide-kernel-extension"
-    extension = tmp_path / "workbook/.jupyter/data/labextensions" / name
+    extension = workbook / ".jupyter/data/labextensions" / name
     extension.mkdir(parents=True)
     package = {"name": name, "version": "1.0.0", "jupyterlab": {"_build": {"load": "a.js", "extension": "./a"}}}
     (extension / "package.json").write_text(json.dumps(package), "utf-8")
@@ -130,7 +157,7 @@ def test_jupyterlab_does_not_load_the_kernel_that_make_site_installs(browser, ad
     assert [url for url in requested if name in url] == []
 
 
-def test_a_link_shows_its_section_on_the_first_click(browser, address, tmp_path) -> None:
+def test_a_link_shows_its_section_on_the_first_click(browser, address, workbook) -> None:
     sections = {
         "Paxos on one page": "consistency/paxos.ipynb#paxos-on-one-page",
         "Model checking": "tools.ipynb#model-checking-explore",
@@ -140,7 +167,7 @@ def test_a_link_shows_its_section_on_the_first_click(browser, address, tmp_path)
     links = ", ".join(f"[{title}]({target})" for title, target in sections.items())
     text = new_markdown_cell(links)
     link_to_cells(text, ROOT / "chapters/links.ipynb")
-    nbformat.write(new_notebook(cells=[text], metadata={"kernelspec": KERNEL}), tmp_path / "workbook/links.ipynb")
+    nbformat.write(new_notebook(cells=[text], metadata={"kernelspec": KERNEL}), workbook / "links.ipynb")
     reader = Reader(browser, address, "light", DESK)
     page = reader.page
     page.goto(address.replace("/?", "/lab/tree/links.ipynb?"))
@@ -165,8 +192,8 @@ def test_the_login_cookie_belongs_to_a_path_that_only_the_token_reveals(browser,
         assert other.request.get(address.replace("/?", "/api/kernels?"), max_redirects=0).json() == []
 
 
-def test_a_stored_notebook_shows_its_figures_although_it_is_untrusted(browser, address, tmp_path) -> None:
-    shutil.copy(ROOT / "chapters/consistency/voting.ipynb", tmp_path / "workbook/downloaded.ipynb")
+def test_a_stored_notebook_shows_its_figures_although_it_is_untrusted(browser, address, workbook) -> None:
+    shutil.copy(ROOT / "chapters/consistency/voting.ipynb", workbook / "downloaded.ipynb")
     reader = Reader(browser, address, "light", DESK)
     page = reader.page
     page.goto(address.replace("/?", "/lab/tree/downloaded.ipynb?"))
