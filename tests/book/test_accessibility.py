@@ -7,6 +7,7 @@ from pathlib import Path
 import pytest
 
 from tests.book.reader import PATIENCE_MILLISECONDS, PHONE, Reader, barriers, barriers_in_either_theme
+from tests.book.reading import SHORT_CHAPTER
 
 pytestmark = pytest.mark.browser
 
@@ -32,13 +33,27 @@ def test_the_contrast_check_finds_one_faint_word_among_many_that_are_otherwise_a
     page.set_content(f"<article><div>{words}</div><section><p><span>faint</span></p></section></article>")
     assert barriers(page, "color-contrast") == []
     page.add_style_tag(content=f"section {fault}")
-    assert barriers(page, "color-contrast") == ["color-contrast: <span>faint</span>"]
+    assert barriers(page, "color-contrast") == ['color-contrast: <span data-sample="">faint</span>']
+
+
+def test_the_contrast_check_remembers_only_styles_that_passed_and_finds_a_faint_word_of_code(page):
+    words = '<span class="n">word</span> ' * 20
+    code = f'<div class="highlight"><pre><span class="line">{words}<span class="k">faint</span></span></pre></div>'
+    page.set_content(f"<article>{code}</article>")
+    cleared = set()
+    assert barriers(page, "color-contrast", cleared=cleared) == []
+    assert cleared
+    page.add_style_tag(content=".k { color: #ccc }")
+    for _ in range(2):
+        (fault,) = barriers(page, "color-contrast", cleared=cleared)
+        assert "faint" in fault
+    assert page.locator(".line > .n").count() == 20
 
 
 @pytest.mark.parametrize("lines", [2, 20], ids=["short code", "long code"])
 def test_tab_passes_through_an_editor_in_both_directions_until_the_reader_types(page, book, lines):
     page.route("**/worker.js*", lambda route: route.abort())  # The test doesn't need Python.
-    page.goto("/chapters/consistency/voting.html")
+    page.goto(SHORT_CHAPTER)
     cell = page.locator(".cell.tag_live").first
     field, code = cell.locator("textarea"), "    pass\n" * lines
     field.fill(code)

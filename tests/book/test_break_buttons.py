@@ -9,6 +9,7 @@ import pytest
 from playwright.sync_api import expect
 
 from book._ext.break_buttons import IN_NOTEBOOK, edited_source, with_buttons
+from tests.book.reading import SHORT_CHAPTER
 from tests.book.test_protocol import check, write
 
 RAFT = "chapters/consistency/consensus.html"
@@ -125,7 +126,7 @@ def test_the_button_keeps_the_readers_own_edit_and_works_from_the_keyboard(page,
 def test_python_is_downloaded_at_a_sign_that_it_will_be_needed_but_not_for_reading(page, sign):
     requests = []
     page.route("**/sums.json*", lambda route: requests.append(route))  # the first of Python's files
-    page.goto(f"/{RAFT}")
+    page.goto(SHORT_CHAPTER)
     button = page.get_by_role("button", name="Make this edit")
     button.evaluate("button => button.scrollIntoView({ block: 'center', behavior: 'instant' })")
     box = button.bounding_box()
@@ -137,13 +138,13 @@ def test_python_is_downloaded_at_a_sign_that_it_will_be_needed_but_not_for_readi
 
     with page.expect_request("**/sums.json*"):
         if sign == "link":
-            page.goto(f"/{RAFT}#break-delete-a-line")
+            page.goto(f"{SHORT_CHAPTER}#break-it")
         elif sign == "pointer":
             button.hover()
         elif sign == "focus":
             button.focus()
         elif sign == "listing":
-            page.locator(LISTING).get_by_role("button", name="Edit").click()
+            page.locator(".tag_edited-by-break-it").get_by_role("button", name="Edit").click()
         else:
             write(page.locator(".tag_live").first, "x = 1")
 

@@ -10,7 +10,7 @@ import pytest
 from nbclient import NotebookClient
 from playwright.sync_api import expect
 
-from tests.book.reading import VOTING, Server, Tab, is_kernel
+from tests.book.reading import SHORT_CHAPTER, VOTING, Server, Tab, is_kernel
 from tests.repository import ROOT, code_cells, read
 
 pytestmark = pytest.mark.browser
@@ -77,7 +77,7 @@ def test_an_edited_listing_reaches_the_check_below_it_and_reset_restores_the_boo
 
 
 def test_a_page_at_rest_has_few_buttons_and_a_click_opens_an_editor(server, tab, page):
-    tab.open(server)
+    tab.open(server, SHORT_CHAPTER)
     editable = page.locator(f"{EXPERIMENT}, .tag_live")
     assert page.get_by_role("button", name="Run", exact=True).count() == editable.count()
     expect(page.locator(".how-to-run").first).to_be_hidden()
@@ -96,7 +96,7 @@ def marked(tab, count):
 
 
 def test_an_edit_reruns_the_first_dependent_result_and_marks_the_other_dependent_ones(server, tab, page):
-    tab.open(server)
+    tab.open(server, SHORT_CHAPTER)
     for number, code in enumerate(["def cost(size): return 2 * size", "'unrelated'", "cost(10)", "cost(100)", DIAL]):
         tab.write(number, code)
         tab.run(number)
@@ -118,7 +118,7 @@ def test_an_edit_reruns_the_first_dependent_result_and_marks_the_other_dependent
 
 
 def test_a_result_is_marked_when_its_own_code_changes_or_an_edit_that_it_needs_runs_again(server, tab):
-    tab.open(server)
+    tab.open(server, SHORT_CHAPTER)
     for number, code in enumerate(["import random", "sample = random.random()", "sample", "'unrelated'"]):
         tab.write(number, code)
     for number in (2, 3, 1):
@@ -135,7 +135,7 @@ def test_a_result_is_marked_when_its_own_code_changes_or_an_edit_that_it_needs_r
 
 
 def test_an_edit_that_nothing_needs_labels_the_books_results_and_fades_none(server, tab, page):
-    tab.open(server)
+    tab.open(server, SHORT_CHAPTER)
     tab.change(0, r"\Z", "\nunused = 1")
     tab.run(0)
     assert page.locator(".out-of-date").count() == 0
@@ -145,7 +145,7 @@ def test_an_edit_that_nothing_needs_labels_the_books_results_and_fades_none(serv
 
 
 def test_a_cell_runs_once_until_the_reader_restarts_python(server, tab, tmp_path):
-    tab.open(server)
+    tab.open(server, SHORT_CHAPTER)
     tab.write(0, f"path = {str(tmp_path / 'runs')!r}\nwith open(path, 'a') as file: file.write('x')")
     tab.write(1, "print(open(path).read())")
     assert [tab.run(1), tab.run(1)] == ["x\n", "x\n"]
@@ -172,7 +172,7 @@ EDITS = [
 
 def test_edits_give_the_outputs_of_a_notebook_that_runs_from_the_top(server, tab):
     chance, sources = Random(0), [SHARED, "show()", "show()", "show()"]
-    tab.open(server)
+    tab.open(server, SHORT_CHAPTER)
     for number, source in enumerate(sources):
         tab.write(number, source)
     for edit in chance.sample(EDITS, len(EDITS)):
@@ -187,7 +187,7 @@ def test_edits_give_the_outputs_of_a_notebook_that_runs_from_the_top(server, tab
 
 
 def test_the_cells_above_run_while_the_reader_types(server, tab, page):
-    tab.open(server)
+    tab.open(server, SHORT_CHAPTER)
     tab.change(EXPERIMENT, "^", "%%time\n")
     expect(page.locator(".kernel-progress")).to_contain_text("Running the cells above")
     expect(page.locator(".kernel-progress")).to_have_count(0)
@@ -195,7 +195,7 @@ def test_the_cells_above_run_while_the_reader_types(server, tab, page):
 
 
 def test_the_cells_above_run_when_the_reader_approaches_an_experiment_but_not_when_a_link_does(server, tab, page):
-    tab.open(server)
+    tab.open(server, SHORT_CHAPTER)
     tab.do(EXPERIMENT, "cell.scrollIntoView(); for (const _ of [1, 2, 3]) await new Promise(requestAnimationFrame)")
     assert page.locator(".kernel-progress").count() == 0
     page.mouse.wheel(0, -1000)
@@ -205,7 +205,7 @@ def test_the_cells_above_run_when_the_reader_approaches_an_experiment_but_not_wh
 
 
 def test_a_saved_notebook_has_no_outputs_from_the_first_edit_onwards(server, tab, page):
-    tab.open(server)
+    tab.open(server, SHORT_CHAPTER)
     mine = tab.change(EXPERIMENT, "$", " # mine")
     for save in (
         lambda: tab.press(EXPERIMENT, "Save the notebook"),
@@ -221,7 +221,7 @@ def test_a_saved_notebook_has_no_outputs_from_the_first_edit_onwards(server, tab
 
 
 def test_tab_indents_the_selected_lines(server, tab, page):
-    tab.open(server)
+    tab.open(server, SHORT_CHAPTER)
     tab.write(EXPERIMENT, "a = 1\nb = 2\nc = 3")
     tab.do(EXPERIMENT, "editor(cell).focus(); editor(cell).setSelectionRange(2, 12)")
     page.keyboard.press("Tab")
@@ -232,7 +232,7 @@ def test_tab_indents_the_selected_lines(server, tab, page):
 
 def test_a_dropped_connection_is_not_blamed_on_the_server(server, tab, page):
     page.add_init_script("WebSocket = class extends WebSocket { constructor(to) { window.socket = super(to); } }")
-    tab.open(server)
+    tab.open(server, SHORT_CHAPTER)
     tab.write(1, "import time; print(6 * 7, flush=True); time.sleep(100)")
     tab.start(1)
     tab.wait_for(1, "42")
@@ -242,7 +242,7 @@ def test_a_dropped_connection_is_not_blamed_on_the_server(server, tab, page):
 
 def test_stopping_the_server_while_a_cell_runs_prints_no_traceback(book, tab, capfd):
     with Server(book) as server:
-        tab.open(server)
+        tab.open(server, SHORT_CHAPTER)
         tab.write(1, "import signal, time; signal.signal(2, signal.SIG_IGN); print(6 * 7, flush=True); time.sleep(1)")
         tab.start(1)
         tab.wait_for(1, "42")
@@ -251,7 +251,7 @@ def test_stopping_the_server_while_a_cell_runs_prints_no_traceback(book, tab, ca
 
 def test_leaving_while_the_kernel_starts_prints_no_traceback(book, tab, page, capfd):
     with Server(book) as server:
-        tab.open(server)
+        tab.open(server, SHORT_CHAPTER)
         with page.expect_websocket():
             tab.write(0, "1")
         kernels = server.kernels()
@@ -261,7 +261,7 @@ def test_leaving_while_the_kernel_starts_prints_no_traceback(book, tab, page, ca
 
 
 def test_errors_name_their_line_and_their_cell_and_a_failed_claim_prints(server, tab):
-    tab.open(server)
+    tab.open(server, SHORT_CHAPTER)
     tab.write(0, "import math  # Many cells begin like this.\nsize = 0\nshare = 1 / size")
     tab.write(1, "share")
     assert tab.run(1) == "Line 3: share = 1 / size\nZeroDivisionError: division by zero"
@@ -285,7 +285,7 @@ def test_an_error_inside_the_books_code_points_to_the_readers_own_line(server, t
 
 
 def test_a_cell_of_the_book_that_an_edit_breaks_is_named_but_blocks_nothing(server, tab):
-    tab.open(server)
+    tab.open(server, SHORT_CHAPTER)
     tab.change(0, "$", "\nprint = None")
     tab.write(EXPERIMENT, "6 * 7")
     assert tab.run(EXPERIMENT) == "42\n"
@@ -293,14 +293,14 @@ def test_a_cell_of_the_book_that_an_edit_breaks_is_named_but_blocks_nothing(serv
 
 
 def test_a_progress_bar_overwrites_its_line(server, tab):
-    tab.open(server)
+    tab.open(server, SHORT_CHAPTER)
     tab.write(1, r"import sys; print('first\n10%', '20%', '100%', sep='\r', file=sys.stderr)")
     assert tab.run(1) == "first\n100%\n"
 
 
 def test_every_kind_of_failure_is_explained_and_loses_no_edit(book, tab, page):
     with Server(book) as server:
-        tab.open(server)
+        tab.open(server, SHORT_CHAPTER)
         for code, words in {
             "while True: print('again' * 1000)": "too much output",
             "while True: display(1)": "too much output",
@@ -344,8 +344,8 @@ def test_an_edit_is_listed_after_its_experiment_has_been_rewritten(server, tab, 
         html = re.sub(r"(?s)(tag_experiment.*?<pre>).*?(</pre>)", r"\1my_bet = np\2", route.fetch().text(), count=1)
         route.fulfill(body=html, content_type="text/html")
 
-    tab.open(server)
-    page.route(f"**/{VOTING}", last_edition, times=1)
+    tab.open(server, SHORT_CHAPTER)
+    page.route(f"**/{SHORT_CHAPTER}", last_edition, times=1)
     page.reload()
     tab.change(EXPERIMENT, "my_bet = np", "import scipy; scipy.constants.minute")
     page.reload()
@@ -380,7 +380,7 @@ def test_the_calculator_and_a_board_work_in_the_page(server, tab, page):
 
 
 def test_a_plain_interact_and_a_choice_between_cases_work_in_the_page(server, tab, page):
-    tab.open(server)
+    tab.open(server, SHORT_CHAPTER)
     tab.write(1, INTERACT)
     tab.run(1)
     tab.wait_for(1, "0.5 3 a False")  # The output appears once its image is decoded.
@@ -397,7 +397,7 @@ def test_a_plain_interact_and_a_choice_between_cases_work_in_the_page(server, ta
 
 
 def test_an_image_that_is_slow_to_decode_does_not_replace_a_later_output(server, tab, page):
-    tab.open(server)
+    tab.open(server, SHORT_CHAPTER)
     page.evaluate(
         "() => { window.decoding = []; Image.prototype.decode = () => new Promise((done) => decoding.push(done)); }"
     )
@@ -412,7 +412,7 @@ def test_an_image_that_is_slow_to_decode_does_not_replace_a_later_output(server,
 
 
 def test_the_chinese_edition_answers_in_chinese(server, tab):
-    tab.open(server, f"zh/{VOTING}")
+    tab.open(server, f"zh/{SHORT_CHAPTER}")
     tab.write(1, "from distlib.puzzles import puzzle\nprint(explore(**puzzle('one yes')))")
     assert "状态" in tab.run(1)
     tab.wait_for(1, "重启")
@@ -422,14 +422,14 @@ def test_the_chinese_edition_answers_in_chinese(server, tab):
 
 
 def test_each_edition_keeps_its_edit_and_offers_the_other_one(server, tab):
-    tab.open(server, f"zh/{VOTING}")
+    tab.open(server, f"zh/{SHORT_CHAPTER}")
     chinese = tab.change(EXPERIMENT, "$", " # first")
-    tab.open(server)
+    tab.open(server, SHORT_CHAPTER)
     assert "other language's edition" in tab.status(EXPERIMENT)
     tab.press(EXPERIMENT, "Earlier version")
     assert tab.code(EXPERIMENT) == chinese
     tab.write(EXPERIMENT, "second = 2")
-    tab.open(server, f"zh/{VOTING}")
+    tab.open(server, f"zh/{SHORT_CHAPTER}")
     assert tab.code(EXPERIMENT) == chinese
 
 
@@ -445,7 +445,7 @@ def test_without_a_kernel_an_exercise_is_told_where_it_can_use_the_model(page):
 
 @pytest.mark.parametrize("origin", ["file", "http"])
 def test_without_a_kernel_an_experiment_says_how_to_run_it(page, origins, origin):
-    page.goto(f"{origins[origin]}/{VOTING}")
+    page.goto(f"{origins[origin]}/{SHORT_CHAPTER}")
     expect(page.locator(EXPERIMENT).first.get_by_text("make read")).to_be_visible()
     assert page.locator(f"{EXPERIMENT} textarea").count() == 0
 

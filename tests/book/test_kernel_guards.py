@@ -5,7 +5,7 @@ import json
 import pytest
 from playwright.sync_api import expect
 
-from tests.book.reading import VOTING
+from tests.book.reading import SHORT_CHAPTER
 from tests.book.test_answers import TRIES
 
 pytestmark = pytest.mark.browser
@@ -46,7 +46,7 @@ def assert_that_no_cell_can_use_it(tab, traffic):
 
 @pytest.mark.parametrize("query", ["", "?token=wrong"])
 def test_reading_needs_no_token_but_the_kernel_does(server, tab, page, query):
-    page.goto(f"{server.origin}/{VOTING}{query}")
+    page.goto(f"{server.origin}/{SHORT_CHAPTER}{query}")
     tab.run(1)
     assert "first open the full address" in tab.status(1)
     page.evaluate("document.cookie = '_xsrf=abcd; path=/'")
@@ -57,14 +57,14 @@ def test_reading_needs_no_token_but_the_kernel_does(server, tab, page, query):
 def test_the_token_is_in_no_address_and_out_of_reach_of_scripts(server, tab, page):
     page.goto(server.address)
     page.wait_for_url(f"{server.origin}/book/index.html")
-    tab.open(server)
+    tab.open(server, SHORT_CHAPTER)
     visible = "[location.href, document.referrer, document.cookie, localStorage, await book.link.write('a', {})]"
     assert server.token not in json.dumps(tab.do(0, f"return {visible}")) + page.content()
     assert "username" not in page.evaluate("document.cookie")
 
 
 def test_the_cookie_is_useless_without_xsrf_or_from_another_origin(server, tab, page, origins):
-    tab.open(server)
+    tab.open(server, SHORT_CHAPTER)
     with page.expect_websocket() as opened:
         tab.run(0)
     socket = opened.value.url.partition("&")[0]
@@ -87,7 +87,7 @@ def test_the_cookie_is_useless_without_xsrf_or_from_another_origin(server, tab, 
 
 
 def test_the_cookies_that_other_ports_receive_give_no_access(server, tab, page):
-    tab.open(server)
+    tab.open(server, SHORT_CHAPTER)
     key = page.evaluate("localStorage['kernel key']")
     assert key not in json.dumps(page.context.cookies())
     for path in ("api/kernels", "api/book", "api/kernels?key=", "api/kernels?key=错"):
@@ -101,7 +101,7 @@ def test_another_host_name_is_refused_even_with_the_token(server, tab, page):
     path = f":{server.port}/api/kernels?token={server.token}"
     assert page.goto(f"http://127.0.0.1{path}").status == 200
     assert page.goto(f"http://another.localhost{path}").status == 403  # The browser itself maps this to loopback.
-    page.goto(f"http://another.localhost:{server.port}/{VOTING}")
+    page.goto(f"http://another.localhost:{server.port}/{SHORT_CHAPTER}")
     tab.run(0)
     assert "ssh -L" in tab.status(0)
 
@@ -109,7 +109,7 @@ def test_another_host_name_is_refused_even_with_the_token(server, tab, page):
 def test_another_site_cannot_frame_a_page(server, page, origins):
     page.goto(f"{origins['http']}/search.html")
     with page.expect_console_message(lambda message: "frame-ancestors" in message.text):
-        page.set_content(f'<iframe src="{server.origin}/{VOTING}"></iframe>')
+        page.set_content(f'<iframe src="{server.origin}/{SHORT_CHAPTER}"></iframe>')
 
 
 @pytest.mark.journey
@@ -127,7 +127,7 @@ def test_neither_a_stored_edit_nor_a_link_runs_by_itself(server, tab, page, traf
 
 
 def test_typing_does_not_run_an_edit_above(server, tab, page, traffic):
-    tab.open(server)
+    tab.open(server, SHORT_CHAPTER)
     tab.write(1, "unfinished = 1")
     tab.write(3, "below = 1")
     expect(page.locator(".kernel-progress")).to_have_count(0)
@@ -182,7 +182,7 @@ def test_no_output_can_script_the_page(server, tab, page):
 class Scripted(Shown):
     def _render(self): return {html!r}
 Scripted(alt="Scripts.", caption="Scripts.")"""
-    tab.open(server)
+    tab.open(server, SHORT_CHAPTER)
     follow_link(page, code)
     tab.write(1, code)
     for cell in (SENT, 1):

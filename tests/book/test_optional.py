@@ -7,17 +7,18 @@ from tests.book.reader import DESK, barriers_in_either_theme
 
 pytestmark = [pytest.mark.browser, pytest.mark.parametrize("reader", [("http", "light", DESK)], indirect=True)]
 
-RAFT = "chapters/consistency/consensus.html"
+CHAPTER = "chapters/computing/scheduling.html"
+WITH_CLAIMS = "chapters/consistency/paxos.html"
 WITH_EDITOR = "section.optional-section:has(.tag_live)"
 
 
-def after_the_bet(reader, address=RAFT):
+def after_the_bet(reader, address=CHAPTER):
     page = reader.open(address, whole=False)
     page.locator("form.bet [type=button]").click()
     return page
 
 
-@pytest.mark.parametrize(("address", "label"), [(RAFT, "Read this section"), (f"zh/{RAFT}", "展开本节")])
+@pytest.mark.parametrize(("address", "label"), [(CHAPTER, "Read this section"), (f"zh/{CHAPTER}", "展开本节")])
 def test_a_closed_section_shows_its_first_sentence_and_opens_from_the_keyboard(reader, address, label):
     page = after_the_bet(reader, address)
     section = page.locator("section.optional-section").first
@@ -42,13 +43,13 @@ def test_a_page_with_closed_sections_has_no_accessibility_violations(reader):
 
 
 def test_a_link_opens_only_the_section_that_it_leads_into(reader):
-    page = after_the_bet(reader)
+    page = after_the_bet(reader, WITH_CLAIMS)
     inside = """sections => sections.map(section => section.querySelector("[hidden][id], [hidden] [id^=claim-]")?.id)"""
     first, *_, last = filter(None, page.locator(".is-closed").evaluate_all(inside))
     closed = page.locator(".is-closed").count()
     page.goto("about:blank")
     for opened, anchor in enumerate((last, first), start=1):  # A new page, and then a jump within it.
-        reader.open(f"{RAFT}#{anchor}", whole=False)
+        reader.open(f"{WITH_CLAIMS}#{anchor}", whole=False)
         expect(page.locator(f"#{anchor}")).to_be_in_viewport()
         expect(page.locator(".is-closed")).to_have_count(closed - opened)
 
@@ -70,7 +71,7 @@ def test_a_search_opens_a_section_only_for_a_word_that_is_nowhere_else(reader):
       const words = document.querySelector(".is-closed > p[hidden] ~ p").textContent.match(/[a-z]{6,}/g);
       return words.find((word) => text.split(word).length === 2);
     }""")
-    reader.open(f"{RAFT}?highlight=leader+{word}", whole=False)
+    reader.open(f"{CHAPTER}?highlight=task+{word}", whole=False)
     expect(page.locator("article .highlighted", has_text=word)).to_be_visible()
     assert page.locator(".is-closed").count() == closed - 1
 

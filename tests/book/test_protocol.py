@@ -102,7 +102,7 @@ def test_a_cell_says_without_a_mouse_whether_it_can_be_edited_and_a_check_has_a_
 
 
 def test_a_page_speaks_of_downloading_python_only_once_its_files_are_late(page: Page) -> None:
-    page.goto("/chapters/consistency/voting.html")
+    page.goto("/chapters/caching/index.html")
     cell = page.locator(".cell.tag_live").first
     first_words = """async (cell) => {
       cell.querySelector(".live > button").click();

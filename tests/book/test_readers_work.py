@@ -10,6 +10,7 @@ import pytest
 pytestmark = pytest.mark.browser
 
 CHAPTER = "chapters/transactions/two_phase_commit.html"
+SHORT_PAGE, OTHER_SHORT_PAGE = "chapters/caching/index.html", "chapters/computing/index.html"
 MY_BANK, SENDS_FIRST = (".cell.tag_live", "class MyBank"), (".cell.tag_live", "class SendsFirst")
 
 
@@ -47,9 +48,9 @@ def test_the_download_link_has_an_edit_from_another_tab(visitor):
 
 
 def test_each_link_keeps_its_own_edits(visitor):
-    tab = visitor().open(CHAPTER)
+    tab = visitor().open(SHORT_PAGE)
     sent = tab.part(".sent")
-    pages = [CHAPTER, CHAPTER, "chapters/consistency/paxos.html"]
+    pages = [SHORT_PAGE, SHORT_PAGE, OTHER_SHORT_PAGE]
     links = [link_to(page, "a", cell=0, code=f"# Idea {number}\nprint(1)") for number, page in enumerate(pages)]
     for number, link in enumerate(links):
         tab.open(link)
@@ -62,17 +63,17 @@ def test_each_link_keeps_its_own_edits(visitor):
 
 
 def test_edits_of_links_that_an_earlier_release_mixed_up_can_all_be_reached(visitor):
-    tab = visitor().open(CHAPTER)
+    tab = visitor().open(SHORT_PAGE)
     mixed = [f"edit of link {number}" for number in range(20)]
     store(tab, "live sent #mixed", {"original": "second", "code": "second, edited", "earlier": mixed, "own": []})
     store(tab, "live sent 0", {"original": "third", "code": "third, edited"})
     sent = tab.part(".sent")
-    tab.open(link_to(CHAPTER, "a", cell=0, code="third"))
+    tab.open(link_to(SHORT_PAGE, "a", cell=0, code="third"))
     assert sent.code() == "third, edited"
     add(sent, "again")
     sent.press("Your edits of code from other links (1)")
     sent.shows("second, edited")
-    tab.open(link_to(CHAPTER, "a", cell=0, code="second"))
+    tab.open(link_to(SHORT_PAGE, "a", cell=0, code="second"))
     for code in ["second, edited", *mixed]:
         assert sent.code() == code
         sent.press("Earlier version")
@@ -133,7 +134,7 @@ def test_a_saved_notebook_has_the_readers_bets_and_keeps_its_outputs(visitor, pa
 
 @pytest.mark.parametrize("title", ["", "# An older title\n"])
 def test_an_edit_keeps_its_cell_when_the_book_adds_or_rewords_a_title(page, title):
-    page.goto(CHAPTER)
+    page.goto(SHORT_PAGE)
     opened = """([original, code]) => {
       book.store.set("live a/page #old", { original, code, earlier: ["older"] });
       const [{ code: current, earlier }] = book.versions.of("a/page", ["# The title\\nx = 1"]);

@@ -14,11 +14,13 @@ from tests.book.playing import (
     remember,
     win_by_keyboard,
 )
-from tests.book.test_readers_work import CHAPTER, SENDS_FIRST, link_to, read
+from tests.book.test_readers_work import SENDS_FIRST, SHORT_PAGE, link_to, read
 from tests.book.visitors import Part
 
 pytestmark = pytest.mark.browser
 
+IN_ONE_BROWSER = pytest.mark.parametrize("visitor", ["chromium"], indirect=True)
+"""For what the book's own scripts decide. Other tests write and read each kind of link in both browsers."""
 PUZZLES, COVER = "book/puzzles.html", "book/index.html"
 HORSE = "[data-boards=vote-then-save]"
 OLD_LINK = f"{PUZZLES}#sent=dq1ZKyk8sSlGyUirLL0nVLclIzdMtTixLVdJRKirNAwoHZBmkppgV-FekR4QFpIYWeUQZGJfkxhua5sYr1QIA"
@@ -42,7 +44,7 @@ def assert_that_its_link_shows(board, recipient):
 
 
 def test_a_link_to_a_cells_board_has_its_losses_and_its_open_list(visitor):
-    cell, recipient = read(visitor()).part(*SENDS_FIRST), visitor().open(CHAPTER)
+    cell, recipient = read(visitor()).part(*SENDS_FIRST), visitor().open(SHORT_PAGE)
     cell.press("Play the network")
     cell.open_menu()
     sent = recipient.part(".sent")
@@ -61,8 +63,9 @@ def test_a_link_to_a_cells_board_has_its_losses_and_its_open_list(visitor):
     sent.shows("The network loses “Prepare”")
 
 
+@IN_ONE_BROWSER
 def test_a_link_to_a_paused_replay_opens_at_the_same_step(visitor):
-    figure = read(visitor()).part(".draws_a_run", "Figure 26.6")
+    figure = read(visitor()).part(".draws_a_run", "Announcing the decision before logging it")
     figure.press("Watch and play this run", *["Next step"] * 3)
     figure.shows("Step 3 of 9")
     figure.open_menu()
@@ -73,7 +76,7 @@ def test_a_link_to_a_paused_replay_opens_at_the_same_step(visitor):
 
 def test_a_puzzle_can_be_shared_at_any_point_and_a_borrowed_win_says_why_it_earns_no_star(visitor):
     board = visitor().open(f"{PUZZLES}#vote-then-save").part(HORSE)
-    recipient = visitor().open(PUZZLES)
+    recipient = visitor().open(SHORT_PAGE)
     for moves in (OPENING, ["plug"]):
         board.press(*moves)
         assert_that_its_link_shows(board, recipient)
@@ -140,10 +143,11 @@ def test_a_reload_keeps_the_covers_moves_and_a_new_visit_starts_afresh(page):
     board.shows("Your turn")
 
 
+@IN_ONE_BROWSER
 def test_the_cover_can_be_shared_in_the_middle_of_a_game(visitor):
     board = visitor().open(COVER).part(".board-place")
     board.press("Your turn", "deliver coordinator>p1", "crash coordinator")
-    assert_that_its_link_shows(board, visitor().open(COVER))
+    assert_that_its_link_shows(board, visitor().open(SHORT_PAGE))
 
 
 def test_a_link_has_the_broken_guarantee_and_then_the_proof_of_the_true_one(page):
@@ -213,6 +217,7 @@ def test_an_old_link_replays_its_run_and_taking_over_at_the_start_earns_the_star
         ({"position": {"change": 9}}, "no longer in the book"),
     ],
 )
+@IN_ONE_BROWSER
 def test_a_link_says_so_if_it_cannot_be_played_whole(visitor, sent, words):
     visitor().open(link_to(PUZZLES, "d", board="vote-then-save", **sent)).part(HORSE).shows(words)
 
@@ -222,8 +227,8 @@ def test_a_link_opens_with_the_punctuation_of_its_sentence(visitor):
 
 
 def test_a_link_that_is_cut_off_or_has_lost_its_board_says_so(visitor):
-    tab = visitor().open(PUZZLES)
-    for link in (OLD_LINK[:-10], f"{COVER}#sent=", f"{CHAPTER}#sent=aAAAA"):
+    tab = visitor().open(SHORT_PAGE)
+    for link in (OLD_LINK[:-10], f"{COVER}#sent=", f"{SHORT_PAGE}#sent=aAAAA"):
         tab.open(link).part(".page-notice").shows("the link is incomplete")
     tab.open(link_to(PUZZLES, "d", board="gone", run="")).part(".page-notice").shows("no longer on this page")
 

@@ -12,7 +12,7 @@ from tests.book.test_try_it import LIVE, try_it
 
 pytestmark = pytest.mark.browser
 
-CHAPTER = "chapters/transactions/two_phase_commit.html"
+SHORT_PAGE = "chapters/caching/index.html"
 DEVICES = {
     "desktop": ({"platform": "Win32"}, 0),
     "iPhone": ({"platform": "iPhone", "userAgent": "Mozilla/5.0 (iPhone; CPU iPhone OS 18_3 like Mac OS X)"}, 5),
@@ -47,12 +47,12 @@ def test_the_snapshot_loads_and_ios_avoids_the_helper_that_crashes_safari(reader
 
     reader.page.route("**/worker.js?*", with_spy)
     reader.page.add_init_script(f"Object.defineProperty(navigator, 'maxTouchPoints', {{ value: {touch_points} }})")
-    assert run(reader.open(CHAPTER), REPORT) == f"['snapshot'] helper: {device == 'desktop'}"
+    assert run(reader.open(SHORT_PAGE), REPORT) == f"['snapshot'] helper: {device == 'desktop'}"
 
 
 @LIVE
 def test_random_numbers_differ_each_time_python_starts(reader: Reader) -> None:
-    page, code = reader.open(CHAPTER), "import random\nprint(random.random())"
+    page, code = reader.open(SHORT_PAGE), "import random\nprint(random.random())"
     first = float(run(page, code))
     page.evaluate("book.python.stop()")
     assert float(run(page, code)) != first
