@@ -15,7 +15,7 @@ import linecache
 import re
 import signal
 import sys
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from contextlib import redirect_stdout, suppress
 from contextvars import ContextVar
 from importlib import import_module, resources
@@ -37,6 +37,7 @@ from distlib.figures.figure import Shown, show, taken
 from distlib.figures.spacetime import spacetime
 from distlib.figures.svg import escape
 from distlib.runtimes._mistakes import _character_advice, _explained
+from distlib.runtimes._slips import ReadersCode
 from distlib.runtimes.explorer import exploration
 
 FILE, ABOVE = "your code", "the cells above"
@@ -231,7 +232,7 @@ def picture() -> str:
         runs = {f"“{name}” fails here.": trace for name, trace in found.violations.items()}
         runs |= {f"From here on, “{name}” is out of reach.": trace for name, trace in found.stuck.items()}
         for caption, trace in runs.items():
-            with suppress(ValueError):  # the trace has no messages, or too many to draw
+            with suppress(Exception):  # The trace may be empty or too long, and an edit can put anything into it.
                 return spacetime(trace, caption).html
     return ""
 
@@ -264,11 +265,11 @@ def _input(prompt: object = "") -> str:
     raise RuntimeError("A cell in the page can't ask for input. Write the value in the code instead.")
 
 
-def _error(error: Any, file: str) -> str:
-    """Format an error in the code that was compiled under the name `file`."""
+def _error(error: Any, file: str, edited: Mapping[str, str] | None = None) -> str:
+    """Format an error in the code that was compiled under the name `file`, or in the `edited` functions above it."""
     if isinstance(error, listings.ListingError):  # Its traceback ends at the listing's mark, which is never at fault.
         return _refusal(str(error))
-    said, line, steps = _explained(error, file)
+    said, line, steps = _explained(error, ReadersCode([file], edited or {}).behind(error), file)
     if isinstance(error, SyntaxError) and error.filename == file and error.lineno:
         said, line = f"{type(error).__name__}: {error.msg}\n{_character_advice(error)}".rstrip(), _with_caret(error)
     text = shortened("\n".join(filter(None, (line, said))))

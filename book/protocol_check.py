@@ -175,7 +175,7 @@ class Session:
         if isinstance(error, SyntaxError) or not (answer := self.check.explain(error)):
             number = self.number if isinstance(error, SyntaxError) else number
             return sandbox._error(error, _file(number)), number
-        answer.printed = self._all_printed()
+        answer.printed, number = self._all_printed(), numbers.get(answer.file, number)
         return (answer.html + _mark("error"), number) if answer.error else (answer.html + _mark("wrong"), None)
 
     def _all_printed(self) -> str:

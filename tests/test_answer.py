@@ -11,7 +11,7 @@ from jupyter_client.manager import start_new_kernel
 from book.translation import Words, for_answers, in_an_answer, in_html
 from distlib import claim, explore, simulate, stress
 from distlib._cells import hooks
-from distlib._cells.answer import CARRY_ON, differences, time_limit
+from distlib._cells.answer import CARRY_ON, differences, teller, time_limit
 from distlib._cells.answer.check import Check
 from distlib._cells.answer.sentences import _changes, _effect, _value
 from distlib.mathematics.latency import Constant
@@ -95,9 +95,9 @@ def in_force(handler):
         Counter.on_take = before
 
 
-def answer_to(edit, cell, *, is_limited=False, notebook=NOTEBOOK):
+def answer_to(edit, cell, *, is_limited=False, notebook=NOTEBOOK, edited=None):
     """Run a cell with an edit of `Counter.on_take`, and return its answer."""
-    check = Check(notebook, {"Counter.on_take": "cell"}, lambda: in_force(BOOK))
+    check = Check(notebook, edited or {"Counter.on_take": "cell"}, lambda: in_force(BOOK))
     with in_force(edit):
         try:
             with (
@@ -311,30 +311,21 @@ def test_an_endless_check_is_stopped_and_shows_the_run_so_far(edit, cell):
     assert "<svg" in answer.picture
 
 
-def answers_nobody(self):
-    return self, (Send("nobody", Ticket(1)),)
-
-
 @pytest.mark.parametrize("cell", [searched(always=SAFE), lambda: simulate(SHOP, seed=1)], ids=["search", "simulation"])
 def test_an_effect_that_the_runtime_rejects_shows_the_line_that_returned_it(cell):
     def on_take(self, customer):
-        node, effects = answers_nobody(self)
-        return node, (Save(1), *effects)
+        if self.last:
+            return self, (Save(1), Send("nobody", Ticket(1)))
+        return replace(self, last=1), (Send(customer, Ticket(1)),)
 
-    answer = answer_to(on_take, cell, notebook=globals())
-    assert answer.verdict[1] == "The error arose later, in `answers_nobody`, which you haven't edited."
-    assert answer.error.startswith('return self, (Send("nobody", Ticket(1)),)\nValueError')
+    answer = answer_to(on_take, cell, edited={"on_take": __file__})
+    assert re.match(r'Line \d+: return self, \(Save\(1\), Send\("nobody".*\nValueError', answer.error)
 
 
-def test_a_correct_send_of_the_same_message_is_not_blamed():
-    def answers(self, customer):
-        return self, (Send(customer, Ticket(1)),)
-
-    def on_take(self, customer):
-        return self, (*answers_nobody(self)[1], *answers(self, customer)[1])
-
-    answer = answer_to(on_take, searched(always=SAFE), notebook=globals())
-    assert answer.error.startswith('return self, (Send("nobody", Ticket(1)),)\nValueError')
+def test_a_drawing_that_fails_leaves_the_rest_of_the_answer(monkeypatch):
+    monkeypatch.setattr(teller, "of_marked_run", lambda *arguments: None)
+    answer = answer_to(never_counts, searched(always=SAFE))
+    assert (answer.verdict[0], answer.picture) == ("a and b both have number 1.", "")
 
 
 def test_an_error_that_names_no_effect_shows_the_line_of_the_check():

@@ -6,7 +6,7 @@ import ast
 import json
 import os
 import sys
-from collections.abc import Container, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from contextlib import AbstractContextManager, nullcontext, redirect_stdout, suppress
 from functools import cache, partial
 from importlib import import_module
@@ -120,9 +120,14 @@ def _explaining(
         return nullcontext()
     names = IPython.get_ipython().user_ns
     versions = [(original, sources[number]) for number, original in originals.items() if number < len(sources)]
-    edited = {name: _file_of(code) for original, code in versions for name in changed_in(original, code)}
-    edited = edited if is_check else listings.edited()
+    edited = _changes(sources, originals) if is_check else listings.edited()
     return explaining(names, edited, partial(books_code, names, versions), is_check=is_check)
+
+
+def _changes(sources: Sequence[str], originals: Mapping[int, str]) -> dict[str, str]:
+    """Return the name of everything that the reader has changed in these cells, with its file."""
+    numbers = (number for number in originals if number < len(sources))
+    return {name: _file_of(sources[each]) for each in numbers for name in changed_in(originals[each], sources[each])}
 
 
 @cache
@@ -195,7 +200,7 @@ def _show(source: str, check: Check | None, *, draws: bool) -> None:
         IPython.display.display({"text/html": picture}, raw=True)
 
 
-def _show_error(error: Any, sources: Sequence[str], edited: Container[int], *, is_explained: bool) -> int:
+def _show_error(error: Any, sources: Sequence[str], edited: Mapping[int, str], *, is_explained: bool) -> int:
     """Display an error unless an answer has, and return the number of the reader's cell that led to it.
 
     If the error has passed through no `edited` cell, that is the cell that was running.
@@ -206,5 +211,6 @@ def _show_error(error: Any, sources: Sequence[str], edited: Container[int], *, i
     if isinstance(error, AssertionError) and not error.args:
         error.args = (HELD_IN_PRINT,)
     if not is_explained:
-        IPython.display.display({"text/html": sandbox._error(error, _file_of(sources[number]))}, raw=True)
+        html = sandbox._error(error, _file_of(sources[number]), _changes(sources[:number], edited))
+        IPython.display.display({"text/html": html}, raw=True)
     return number

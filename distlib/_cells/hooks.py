@@ -20,12 +20,19 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 from contextlib import AbstractContextManager, contextmanager
 from contextvars import ContextVar
-from functools import wraps
+from functools import partial, wraps
 from typing import Any, ParamSpec, TypeAlias, TypeVar
 
 Arguments = ParamSpec("Arguments")
 Result = TypeVar("Result")
 Replacement: TypeAlias = Callable[..., Any]
+
+
+class _Call(partial[Any]):
+    """The call that raised an error, which is kept with it so that `_slips` can repeat it."""
+
+    def __reduce__(self) -> tuple[Any, ...]:  # The error may go to another process, where its arguments can't.
+        return partial, (tuple,)
 
 
 class Hook:
@@ -52,6 +59,7 @@ class Hook:
                     result: Result = replacements[-1](*arguments, **options)
                     return result
             except Exception as error:
+                vars(error).setdefault("_call", _Call(function, *arguments, **options))
                 # Drop this frame, so that a reader's traceback shows the function they called and their own code.
                 error.__traceback__ = error.__traceback__ and error.__traceback__.tb_next
                 if "_render_traceback_" in vars(error):  # Its message says all that the reader needs.

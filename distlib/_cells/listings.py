@@ -19,6 +19,8 @@ from textwrap import wrap
 from typing import Any
 from zlib import crc32
 
+from distlib.runtimes._library import in_library
+
 Edits = dict[tuple[Any, str], tuple[dict[str, Any], dict[str, Any]]]
 _in_force: Edits = {}
 """The reader's functions and the notebook's values that they use, by the original and the stamp of their listing."""
@@ -177,7 +179,7 @@ def warn_if_unmarked(cell: str, notebook: dict[str, Any]) -> None:
     with suppress(SyntaxError, ValueError, StopIteration):  # The cell, or the library's class, can't be read.
         for node in (each for each in ast.parse(cell).body if isinstance(each, ast.ClassDef) and not mark_of(each)):
             for original in (scope.get(node.name) for scope in scopes):
-                is_ours = isinstance(original, type) and original.__module__.startswith("distlib.")
+                is_ours = isinstance(original, type) and in_library(original.__module__)
                 if is_ours and vars(original).keys() & functions_in(node).keys():
                     is_excerpt = not node.bases and len(node.body) == len(functions_in(node))
                     has_header = checksums(node)[""] == checksums(definition_of(original))[""]
@@ -210,7 +212,9 @@ def enforce(edits: Edits) -> Edits:
                 _set(original, name, mine)
     topics = [".".join(original.__module__.split(".")[:2]) for original, _ in before | edits]
     for name, module in [*sys.modules.items()] if topics else ():
-        for value in vars(module).values() if name.startswith(("__main__", "distlib.runtimes", *topics)) else ():
+        for value in (
+            vars(module).values() if in_library(name, "runtimes") or name.startswith(("__main__", *topics)) else ()
+        ):
             if hasattr(type(value), "cache_clear"):  # It may hold what the earlier code did.
                 value.cache_clear()
     return before

@@ -45,10 +45,17 @@ def require_step(where: str, step: Any) -> tuple[Node[Any, Any], Effects]:
     node, effects = step if isinstance(step, tuple) and len(step) == 2 else (None, None)
     if not isinstance(node, Node) or not isinstance(effects, tuple | list):
         comma = ". One effect needs a comma to be a tuple: `(Send(…),)`" if isinstance(effects, Effect) else ""
-        raise TypeError(f"{where} must return (node, tuple of effects), got {step!r}{comma}")
+        raise TypeError(f"{where} must return (node, tuple of effects), got {_outline(step)}{comma}")
     for part in () if _is_value((node, *effects)) else (node, *effects):  # Only an error needs the parts' names.
         require_value(f"{where}: {type(part).__name__}", part)
     return node, tuple(effects)
+
+
+def _outline(value: Any) -> str:
+    """Return a value's `repr` without the fields of nodes and effects, which would hide its form."""
+    if type(value) is tuple:
+        return f"({', '.join(map(_outline, value))}{',' * (len(value) == 1)})"
+    return f"{type(value).__name__}(…)" if isinstance(value, Node | Effect) else repr(value)
 
 
 def _refuse_target(source: str, message: object, target: object, names: Iterable[str]) -> NoReturn:

@@ -116,7 +116,8 @@ def test_a_forgotten_return_is_blamed_on_the_function_that_lacks_it(packed: Path
     assert "`decide` can reach its end without returning a value" in in_cell
     assert "on_timer" not in in_cell
     line = [text.strip() for text in exercise.splitlines()].index("self, ()") + 1
-    assert f"Is a `return` missing?\nLine {line}: self, ()</pre><details>" in in_exercise
+    assert f"Line {line}: self, ()\n" in in_exercise
+    assert "Is a `return` missing?</pre><details>" in in_exercise
 
 
 def test_a_claim_that_reads_a_crashed_node_is_told_that_the_node_is_down(packed: Path) -> None:

@@ -36,6 +36,8 @@ class Answer:
     remarks: list[str] = field(default_factory=list)
     error: str = ""
     """The line of code at which an error arose, and its message."""
+    file: str = ""
+    """The file name of that line's cell, if the line is the reader's."""
     picture: str = ""
     prefers_own_diagram: bool = False
     """Whether a diagram among the `figures` replaces the `picture`. The chapter's labels are better than ours."""

@@ -3,19 +3,20 @@
 from __future__ import annotations
 
 import linecache
-from collections.abc import Iterable
-from functools import partial
+from collections.abc import Iterable, Mapping
 from traceback import extract_tb, walk_tb
 from types import FrameType
 from typing import Any
 
 from distlib._cells.answer.answer import Answer
-from distlib._cells.answer.interrupted import rejected_return, run_so_far
+from distlib._cells.answer.differences import attempt
+from distlib._cells.answer.interrupted import run_so_far
 from distlib._cells.answer.sentences import repetition
 from distlib._cells.answer.teller import SO_FAR, Teller
 from distlib._cells.answer.time_limit import OutOfTime
 from distlib.runtimes._library import in_library
 from distlib.runtimes._mistakes import _explained
+from distlib.runtimes._slips import Slip
 from distlib.runtimes.explorer.verdict import _failure
 from distlib.runtimes.trace import _failing
 
@@ -43,24 +44,29 @@ def of_endless_run(teller: Teller, error: BaseException) -> Answer:
     return teller.show(answer, run, asked, SO_FAR)
 
 
-def of_error(teller: Teller, error: BaseException, unfinished: partial[Any]) -> Answer:
-    """Return the answer for an error, which may have ended the call `unfinished`."""
+def of_slip(teller: Teller, error: BaseException, slip: Slip) -> Answer:
+    """Return the answer for an error that we have traced to one of the reader's lines."""
+    said, line, steps = _explained(error, slip)
+    name = slip.function
+    verdict = f"Your edit of `{name}` causes an error." if teller.edited else f"`{name}` causes an error."
+    return Answer("✗", [verdict], steps, error=f"{line}\n{said}", file=slip.file)
+
+
+def of_error(teller: Teller, error: BaseException, asked: Mapping[str, Any]) -> Answer:
+    """Return the answer for any other error. `asked` holds the arguments of the call that it has ended."""
     files = [frame.filename for frame in extract_tb(error.__traceback__) if frame.filename in teller.edited.values()]
-    said, line, steps = _explained(error, (files or [*teller.edited.values()])[-1])  # type: ignore[arg-type]
+    said, line, steps = _explained(error, None, (files or [*teller.edited.values()])[-1])
     answer = Answer("✗", [f"Your edit of `{', '.join(teller.edited)}` causes an error."], steps)
-    if not (files or line):
+    if not files:
         frames = [*walk_tb(error.__traceback__)]
         function, line = _last_line(teller, frames)
-        if not function:
-            function, line = _last_line(teller, rejected_return(error, unfinished))
         cells = [linecache.getline(at.f_code.co_filename, row) for at, row in frames if at.f_globals is teller.names]
         line = line or "".join(cells[-1:]).strip()
-        if function not in teller.edited:
-            place = f"`{function}`, which" if function else "code that"
-            answer.verdict.append(f"The error arose later, in {place} you haven't edited.")
-            run = vars(error).get("_trace") or run_so_far(error)[0]
-            if teller.differences(run, unfinished.keywords):
-                teller.show(answer, run, unfinished.keywords, SO_FAR)
+        place = f"`{function}`, which" if function else "code that"
+        answer.verdict.append(f"The error arose later, in {place} you haven't edited.")
+        run = vars(error).get("_trace") or run_so_far(error)[0]
+        if teller.differences(run, asked):
+            attempt(teller.show, answer, run, asked, SO_FAR)
     answer.error = "\n".join(filter(None, (line, said)))
     return answer
 

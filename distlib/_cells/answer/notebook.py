@@ -54,7 +54,7 @@ def explaining(
             with watching, hooks.FAILED_CLAIM.replaced_by(stop if is_plain else check.fail):
                 yield check
         except BaseException as error:
-            check.answer = check.answer or (check.explain(error) if is_check else None)
+            check.answer = check.answer or (check.explain if is_check else check.explain_slip)(error)
             if check.answer and isinstance(error, OutOfTime) and not check.answer.error:
                 check.answer.remarks.append("A new cell in a notebook can run the same code without a time limit.")
             raise

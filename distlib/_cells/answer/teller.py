@@ -50,7 +50,7 @@ class Teller:
         """Add where the edit mattered in a run, and its picture."""
         found = self.differences(run, asked)
         chosen = _chosen(found)
-        answer.steps = [[*told(run, one)] for one in chosen]
+        answer.steps = [*filter(None, (attempt(list, told(run, one)) for one in chosen))]
         if len(chosen) > 1:
             answer.remarks.append("At each of these steps, both versions start from the state that yours has reached.")
         if others := len(found) - len(chosen):
@@ -65,7 +65,7 @@ class Teller:
                 answer.remarks.append(f"These are the last {MOST_PRINTS} of the {len(printed):,} steps that print.")
         answer.details = answer.details or listed(run)
         label = self.names.get(LABEL, lambda node: node.label())
-        with suppress(ValueError):  # The run may be empty, or have too many messages to draw.
+        with suppress(Exception):  # The run may be empty or too long, and an edit can put anything into it.
             run = _blamed(marked(run, found), answer.events)
             answer.picture = of_marked_run(run, caption, lambda node: attempt(label, node) or "").html
         return answer

@@ -31,6 +31,7 @@ from distlib.runtimes.simulator import random_streams
 from distlib.runtimes.simulator._watched_call import MOST_ENTRIES, WATCHED_CALLS, call_watched, watched_calls
 from distlib.runtimes.simulator.event_queue import ALWAYS, Action, Span, Timeline
 from distlib.runtimes.trace import Kind
+from distlib.runtimes.validation import require_step
 
 CHECKED = 100
 """How many messages of each class, and states and saves of each node, are checked for hashability. An unhashable field
@@ -141,10 +142,10 @@ class Machine(Interpreter):
                 error.add_note(NEVER_CHANGES)
             raise
         if step.__class__ is not tuple or len(step) != 2 or step[1].__class__ not in (tuple, list):
-            raise TypeError(self.no_step(_where(before, handler, arguments), step))
+            step = require_step(f"node {self.name!r}: {_where(before, handler, arguments)}", step)
         node, effects = step
         if node.__class__ is not before.__class__ and not isinstance(node, Node):
-            raise TypeError(self.no_step(_where(before, handler, arguments), step))
+            require_step(f"node {self.name!r}: {_where(before, handler, arguments)}", step)
         if self.steps < CHECKED:
             if node is not before and not _is_value(node):
                 require_value(f"node {self.name!r} after {_where(before, handler, arguments)}", node)
@@ -155,13 +156,6 @@ class Machine(Interpreter):
             return effects, None
         records.append((self.timeline.now, kind, self.name, value, peer, cause, "", node))
         return effects, len(records) - 1
-
-    def no_step(self, handler: str, step: object) -> str:
-        """Return the error message for a handler whose result is malformed."""
-        return (
-            f"node {self.name!r}: {handler.lstrip('_')} must return (node, effects), a Node and a tuple of effects "
-            f"such as (Send('b', 1),), got {step!r}"
-        )
 
     # Effects.
 

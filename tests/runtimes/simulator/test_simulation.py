@@ -346,9 +346,7 @@ class Returns(Node[str, None]):
 
 @pytest.mark.parametrize("step", [None, (Returns(1),), Returns(1), (Returns(1), Send("a", "x")), (3, ())])
 def test_a_handler_that_returns_a_malformed_step_is_reported(step):
-    with pytest.raises(
-        TypeError, match=r"node 'a': Returns.on_start must return \(node, effects\), a Node and a tuple of effects"
-    ):
+    with pytest.raises(TypeError, match=r"node 'a': Returns.on_start must return \(node, tuple of effects\)"):
         simulate({"a": Returns(step)}, seed=1)
 
 
