@@ -143,8 +143,10 @@ book.bets = (() => {
     const name = `${book.page} ${about.number}`;
     const field = form.elements.bet;
     const note = form.querySelector("output");
-    let revealed = book.visit.get(`bet ${about.number}`); // the position of a part that a link or a search has opened
-    book.visit.keep(`bet ${about.number}`, () => revealed);
+    const kept = book.visit.get(`bet ${about.number}`) ?? {};
+    let { revealed } = kept; // the position of a part that a link or a search has opened
+    let replaced; // the stored bet, while the reader is betting again
+    book.visit.keep(`bet ${about.number}`, () => ({ revealed, replaced, typed: field.value }));
     const told = element("div", "bet-told");
     told.tabIndex = -1;
     form.after(told);
@@ -162,16 +164,21 @@ book.bets = (() => {
     };
     const stored = () => [book.store.get(KEPT + name)?.bet].find(Number.isFinite);
     /* The stored bet stands until there is a new one. */
-    const again = () => {
-      revealed = undefined;
-      book.store.set(SKIPPED + name);
+    const hide = () => {
+      replaced = stored();
       told.replaceChildren();
       form.hidden = false;
       for (const part of parts) part.hidden = "until-found";
+    };
+    const again = () => {
+      revealed = undefined;
+      book.store.set(SKIPPED + name);
+      hide();
       field.focus();
     };
     /* Reveal the result, and compare it with the bet unless that was skipped. */
     const show = (bet = stored(), isNew = false) => {
+      replaced = undefined;
       open(parts);
       form.hidden = true;
       showInListings(bet, isNew);
@@ -232,12 +239,16 @@ book.bets = (() => {
     addEventListener("DOMContentLoaded", reveal);
     addEventListener("hashchange", reveal);
 
-    if (stored() !== undefined || book.store.get(SKIPPED + name)) show();
-    else if (parts[revealed]) openAt(parts[revealed]);
     /* The reader may bet in another tab, or on a later visit before they go back to this one. */
-    const catchUp = () => stored() !== undefined && show();
-    addEventListener("storage", ({ key }) => key === book.store.fullName(KEPT + name) && catchUp());
-    addEventListener("pageshow", ({ persisted }) => persisted && catchUp());
+    const catchUp = () => (stored() !== replaced || book.store.get(SKIPPED + name)) && show();
+    book.store.watch(KEPT + name, catchUp);
+    catchUp();
+    if (kept.replaced !== undefined && kept.replaced === stored()) hide();
+    if (!form.hidden && parts[revealed]) openAt(parts[revealed]);
+    if (kept.typed && !field.value) {
+      field.value = kept.typed;
+      field.oninput();
+    }
   };
   document.querySelectorAll("form.bet").forEach(place);
   return { ASSIGNMENT, KEPT, counted, distance, isClose, picture, read, writeInto };

@@ -20,19 +20,31 @@ const book = {
       if (part === element && part.matches("details")) part.open = true;
     }
   },
-  /* Call `scroll` now, and again until the page has loaded or the reader takes over. Formulas and editors move the text in the
-   * meantime, and the browser may return to the address's anchor. */
+  /* Call `scroll` now, and again whenever the text moves, until the reader takes over. Formulas, editors and boards arrive
+   * late, and until the page has loaded, the browser may return to the address's anchor. */
   holdInView: (scroll) => {
-    scroll();
-    let isReading = false;
-    for (const kind of ["wheel", "pointerdown", "keydown", "hashchange"]) addEventListener(kind, () => (isReading = true));
-    const follow = () => isReading || scroll();
+    const hold = new AbortController();
+    let held; // the page's position and length after the last call
+    const follow = () => {
+      if (hold.signal.aborted) return;
+      scroll();
+      held = { top: scrollY, length: document.body.offsetHeight };
+    };
+    const release = () => {
+      hold.abort();
+      layout.disconnect();
+    };
     const layout = new ResizeObserver(follow);
     layout.observe(document.body);
+    follow();
+    for (const kind of ["wheel", "pointerdown", "click", "keydown", "hashchange"]) addEventListener(kind, release, { signal: hold.signal });
+    /* The scroll bar and the browser's find move the page without any of those events. */
+    const notice = () => scrollY !== held.top && document.body.offsetHeight === held.length && release();
     const settle = async () => {
       await window.MathJax?.startup?.promise;
-      requestAnimationFrame(follow);
-      layout.disconnect();
+      await new Promise(requestAnimationFrame);
+      follow();
+      addEventListener("scroll", notice, { signal: hold.signal });
     };
     if (document.readyState === "complete") settle();
     else addEventListener("load", settle);
@@ -213,9 +225,9 @@ window.addEventListener("DOMContentLoaded", () => {
 document.addEventListener("click", ({ target }) => target.closest("dialog a[href^='#']")?.closest("dialog").close());
 
 /* The other drawer would still cover the text when the reader comes back. */
-for (const type of ["pagehide", "popstate"]) {
-  addEventListener(type, () => document.querySelectorAll("dialog[id$=sidebar-modal][open]").forEach((drawer) => drawer.close()));
-}
+const closeDrawers = () => document.querySelectorAll("dialog[id$=sidebar-modal][open]").forEach((drawer) => drawer.close());
+window.addEventListener("popstate", closeDrawers);
+window.addEventListener("DOMContentLoaded", () => book.visit.onLeave(closeDrawers));
 
 /* The theme restores the sidebar's position from the previous page, which may leave this chapter out of view. */
 const showCurrentChapter = () => {

@@ -8,7 +8,7 @@
   /* The address names every field, so that it keeps its meaning if an initial value changes. */
   const writeAddress = () => {
     const section = form.closest("section section"); // In a chapter, the link also has to lead to the form.
-    history.replaceState(null, "", `?${new URLSearchParams(new FormData(form))}${section ? `#${section.id}` : ""}`);
+    book.visit.setAddress(`?${new URLSearchParams(new FormData(form))}${section ? `#${section.id}` : ""}`);
     status.textContent = "";
   };
   form.addEventListener("input", writeAddress);

@@ -36,7 +36,7 @@
   if (address.searchParams.has("highlight")) {
     address.searchParams.delete("passage");
     /* Sphinx removes its own parameter. */
-    history.replaceState(null, "", address);
+    book.visit.setAddress(address);
     /* Sphinx highlights after 10 ms. */
     addEventListener("DOMContentLoaded", () => setTimeout(show, 20));
   }

@@ -16,10 +16,13 @@
   };
 
   if (isChinese || CHINESE.includes(page)) {
-    if (book.store.get(KEPT) === other) {
-      book.visit.handOver();
-      location.replace(address + location.search + location.hash);
-    }
+    /* Going back to a page in one language takes back the choice of the other. */
+    const isOtherChosen = () => book.store.get(KEPT) === other;
+    const stay = () => isOtherChosen() && book.store.set(KEPT, isChinese ? "zh" : "en");
+    book.visit.onReturn(stay);
+    if (book.visit.isContinued) stay();
+    else if (isOtherChosen()) location.replace(address + location.search + location.hash);
+
     const link = document.createElement("a");
     Object.assign(link, { className: "btn btn-sm language", lang: other, hreflang: other, href: address, textContent: name });
     link.style.cssText = "align-self: center; font-size: 1rem";
@@ -27,9 +30,7 @@
       book.store.set(KEPT, other);
       link.search = location.search; // the calculator's inputs, or a search's words
       link.hash = location.hash.startsWith("#sent=") ? location.hash : place(); // A shared link's contents stay on the page.
-      if (ctrlKey || metaKey || shiftKey) return; // Another tab has a visit of its own.
-      book.bookmark.carry();
-      book.visit.handOver();
+      if (!ctrlKey && !metaKey && !shiftKey) book.visit.handOver(); // Another tab has a visit of its own.
     });
     document.querySelector(".article-header-buttons")?.prepend(link);
   }

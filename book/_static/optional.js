@@ -23,21 +23,6 @@
     return copy;
   };
 
-  /* A tab remembers what is open, so that reloading, going back or changing language returns to the same paragraph. */
-  const nameOf = (section) => `optional ${book.page}#${section.id}`;
-  const wasOpen = (section) => {
-    try {
-      return sessionStorage.getItem(nameOf(section)) === "true";
-    } catch {
-      return false; // The browser blocks storage.
-    }
-  };
-  const remember = (section, isOpen) => {
-    try {
-      sessionStorage.setItem(nameOf(section), isOpen);
-    } catch {} // The storage is blocked or full.
-  };
-
   const linkedTo = () => document.getElementById(location.hash.slice(1)) ?? document.querySelector(":target");
 
   const fold = (heading) => {
@@ -56,7 +41,6 @@
       button.ariaExpanded = String(isOpen);
       button.textContent = isOpen ? "Hide this section" : "Read this section";
       button.ariaDescription = heading.textContent.replace(/#$/, "");
-      remember(section, isOpen);
       if (isOpen) document.dispatchEvent(new Event("opened"));
     };
     const isClosed = () => section.matches(".is-closed");
@@ -72,7 +56,8 @@
       open();
       linkedTo().scrollIntoView();
     });
-    show(wasOpen(section) || section.contains(linkedTo()));
+    show(book.visit.get(`optional ${section.id}`) ?? section.contains(linkedTo()));
+    book.visit.keep(`optional ${section.id}`, () => !isClosed());
   };
   const headings = [...document.querySelectorAll("article section > :is(h2, h3, h4, h5, h6)")];
   headings.filter((heading) => OPTIONAL.test(heading.textContent)).forEach(fold);

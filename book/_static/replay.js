@@ -5,7 +5,9 @@
   const src = new URL(`replays/${place.dataset.film}.js`, document.currentScript.src);
 
   const show = () => {
-    const player = dsBoard.watch(place, dsBoard.film, { autoplay: true });
+    const index = Math.min(book.visit.get("replay") ?? 0, dsBoard.film.frames.length - 1);
+    const player = dsBoard.watch(place, dsBoard.film, { index, autoplay: index === 0 });
+    book.visit.keep("replay", () => player.index);
     // Pause when the reader scrolls on, so that the run isn't over when they come back.
     new IntersectionObserver((entries) => {
       if (!entries.at(-1).isIntersecting && player.isPlaying) player.pause().draw();

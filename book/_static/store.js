@@ -40,34 +40,81 @@ book.store = {
       return [];
     }
   },
+  /* Call `catchUp` whenever another page may have changed a key that starts with a prefix. That page may be in another tab,
+   * or it may have been in this one while the browser's cache held this page. */
+  watch(beginning, catchUp) {
+    addEventListener("storage", ({ key }) => key?.startsWith(book.store.fullName(beginning)) && catchUp());
+    book.visit.onReturn(catchUp);
+  },
 };
 
-/* What a tab remembers of its visit to a page, in either language. A reload, a return through the history and a change of
- * language all continue the visit, whereas any other way of opening the page starts a new one. */
+/* What a tab remembers of a visit to a page. A reload and a return through the history continue the visit, and a change of
+ * language continues a copy of it, so that Back finds each page as it was left. Any other arrival starts a new visit.
+ *
+ * No other script knows how the page was arrived at, or whether the browser has cached it. */
 book.visit = (() => {
-  const name = `visit ${book.page}`;
-  const sources = new Map();
-  let kept = {};
-  let isHandedOver = false;
+  const VISIT = book.store.fullName("visit "); // followed by the time at which the visit began, and the page
+  const HANDED_OVER = book.store.fullName(`handed over ${book.page}`); // holds the copy until the translation opens
+  const isReturn = ["reload", "back_forward"].includes(performance.getEntriesByType("navigation")[0]?.type);
+  const oldestFirst = () => Object.keys(sessionStorage).filter((key) => key.startsWith(VISIT)).sort();
+
+  let name = `${VISIT}${Date.now()} ${book.page}`;
+  let earlier;
   try {
-    const stored = JSON.parse(sessionStorage[name]);
-    if (stored.isHandedOver || performance.getEntriesByType("navigation")[0].type !== "navigate") ({ kept } = stored);
-  } catch {} // There is no earlier visit, or the storage is blocked.
-  const save = () => {
-    for (const [key, valueOf] of sources) kept[key] = valueOf();
+    /* An entry of the history has no name if something has replaced it without an event. */
+    if (isReturn) name = history.state?.visit ?? oldestFirst().findLast((key) => key.endsWith(` ${book.page}`)) ?? name;
+    earlier = JSON.parse(sessionStorage[isReturn ? name : HANDED_OVER] ?? "null");
+    delete sessionStorage[HANDED_OVER];
+  } catch {} // The storage is blocked.
+  const kept = { ...earlier };
+  const sources = new Map();
+
+  /* Store a text, and forget the oldest visits if there is no room for it. */
+  const write = (key, text) => {
     try {
-      sessionStorage[name] = JSON.stringify({ kept, isHandedOver });
-    } catch {} // The storage is blocked or full.
+      sessionStorage[key] = text;
+    } catch {
+      const oldest = oldestFirst().find((other) => other !== name);
+      delete sessionStorage[oldest ?? key];
+      if (oldest) write(key, text);
+    }
   };
-  addEventListener("pagehide", save);
-  addEventListener("pageshow", ({ persisted }) => persisted && (isHandedOver = false));
-  document.addEventListener("visibilitychange", save); // A phone may discard a hidden tab without any other event.
+  const save = (key = name) => {
+    for (const [part, valueOf] of sources) kept[part] = valueOf();
+    try {
+      write(key, JSON.stringify(kept));
+    } catch {} // The storage is blocked.
+  };
+  addEventListener("pagehide", () => save());
+  document.addEventListener("visibilitychange", () => save()); // A phone may discard a hidden tab without any other event.
+
+  /* Each entry that the page makes in the history names its visit. */
+  let isRevisited = isReturn;
+  const nameEntry = (address) => history.replaceState({ ...history.state, visit: name }, "", address);
+  nameEntry();
+  const { state } = history;
+  addEventListener("DOMContentLoaded", () => history.replaceState(state, "")); // Sphinx has just cleared the entry.
+  addEventListener("popstate", () => {
+    isRevisited = history.state?.visit === name;
+    nameEntry();
+  });
+
   return {
+    /* Whether this page has taken up a visit that was already under way. */
+    isContinued: isReturn || Boolean(earlier),
+    /* Return whether the reader has come back to the page's present address, rather than followed a link to it. */
+    isRevisited: () => isRevisited,
     /* Return the value that was kept under a key, or undefined. */
     get: (key) => kept[key],
     /* Keep under a key whatever `valueOf` returns when the reader leaves the page. */
     keep: (key, valueOf) => sources.set(key, valueOf),
     /* Let the page that the tab opens next, which is this one's translation, continue the visit. */
-    handOver: () => (isHandedOver = true),
+    handOver: () => save(HANDED_OVER),
+    /* Change the page's address without leaving the visit. */
+    setAddress: nameEntry,
+    /* Call a function whenever the reader leaves the page. */
+    onLeave: (listener) => addEventListener("pagehide", listener),
+    /* Call a function whenever the page comes back from the browser's cache, in which case no script starts again. */
+    onReturn: (listener) => addEventListener("pageshow", ({ persisted }) => persisted && listener()),
   };
 })();

@@ -33,5 +33,7 @@
     place.replaceChildren(count, list);
   };
 
-  show(document.querySelector("div#your-bets")); // Its section has the same ID.
+  const place = document.querySelector("div#your-bets"); // Its section has the same ID.
+  show(place);
+  book.store.watch(KEPT, () => show(place));
 }

@@ -336,7 +336,7 @@ def test_every_kind_of_failure_is_explained_and_loses_no_edit(book, tab, page):
         kernels = server.kernels()
         page.reload()
         assert psutil.wait_procs(kernels, timeout=60)[1] == []
-        assert tab.code(1) == "1 + 1"
+        assert (tab.code(1), tab.answer(1)) == ("1 + 1", "2\n")
 
 
 def test_an_edit_is_listed_after_its_experiment_has_been_rewritten(server, tab, page):

@@ -11,6 +11,7 @@ STORAGE = """
 const book = { server: { path: "/user/a/proxy/8642/", isHosted: false } };
 const addEventListener = () => {};
 const document = { addEventListener };
+const history = { replaceState() {} };
 const localStorage = Object.create({
   getItem(key) { return this[key] ?? null; },
   setItem(key, text) { this[key] = text; },

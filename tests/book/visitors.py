@@ -10,7 +10,7 @@ from playwright.sync_api import Error
 
 HELPERS = """
 const until = async (look) => {
-  for (const start = Date.now(); Date.now() - start < 100_000; await new Promise((wake) => setTimeout(wake, 30))) {
+  for (const start = Date.now(); Date.now() - start < 100_000; await new Promise((wake) => setTimeout(wake, 300))) {
     const found = look();
     if (found) return found;
   }
@@ -28,6 +28,8 @@ RECORDERS = """() => {
   window.matchMedia = (query) => (query.includes("reduced-motion") ? { matches: true } : media(query));
 }"""
 """A script that records what a page copies or saves, and turns off the board's animations."""
+LEAVE = "window.isLeft = true; addEventListener('pageshow', () => (window.isLeft = false));"
+"""Only a page that comes back from the back/forward cache still has this listener."""
 
 
 class Part:
@@ -92,15 +94,29 @@ class Tab:
         return self
 
     def leave_by(self, script):
-        """Run a script that makes the tab load a page, and wait for that page."""
-        self.evaluate(f"() => {{ window.isLeft = true; setTimeout(() => {{ {script} }}); }}")
+        """Run a script that makes the tab show another page, and wait for it. Return whether it came from the cache."""
+        self.evaluate(f"() => {{ {LEAVE} setTimeout(() => {{ {script} }}); }}")
         deadline = time.monotonic() + 100
         while time.monotonic() < deadline:
             with suppress(Error, AssertionError):  # Either browser fails while the page is being replaced.
                 if self.evaluate("() => Number(!window.isLeft && document.readyState === 'complete')"):
-                    return self.evaluate(RECORDERS)
+                    self.evaluate(RECORDERS)
+                    return bool(self.evaluate("() => Number(window.isLeft === false)"))
             time.sleep(0.05)
         raise TimeoutError(script)
+
+    def follow(self, address):
+        self.leave_by(f"location.assign({json.dumps(urljoin(self.origin, address))})")
+
+    def back(self, *, is_cached):
+        """Go back, and check whether the page came from the back/forward cache."""
+        if not is_cached:
+            self.evaluate("() => navigator.locks.request('page', () => 1)")  # See `avoid_the_cache`.
+        assert self.leave_by("history.back()") == is_cached
+
+    def avoid_the_cache(self):
+        """Hold a lock. Firefox then doesn't cache the page, and Chromium drops it once another page wants the lock."""
+        self.evaluate("() => new Promise((held) => navigator.locks.request('page', () => new Promise(() => held(1))))")
 
     def reload(self):
         self.leave_by("location.reload()")
@@ -123,13 +139,21 @@ class Visitor:
         return Tab(self.origin, *self.new_tab()).open(address)
 
 
+def evaluate_directly(session, function):
+    """Call a function in a page without Playwright, which loses track of a page that comes back from the cache."""
+    found = session.send("Runtime.evaluate", {"expression": f"({function})()", "awaitPromise": True})
+    assert "exceptionDetails" not in found, found
+    return found["result"].get("value")
+
+
 @contextmanager
-def in_chromium(browser, origin):
+def in_chromium(browser, origin, *, has_cache=False):
     with browser.new_context(viewport={"width": 1280, "height": 900}) as context:
+        context.set_default_timeout(120_000)  # generous, to allow for a busy machine
 
         def new_tab():
             page = context.new_page()
-            return page.goto, page.evaluate
+            return page.goto, partial(evaluate_directly, context.new_cdp_session(page)) if has_cache else page.evaluate
 
         yield Visitor(origin, new_tab)
 

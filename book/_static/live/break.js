@@ -77,7 +77,7 @@
     followLink();
   };
 
-  const offer = (place, { open, check, checkAhead }) => {
+  const offer = (place, { open, check, checkAhead, source }) => {
     const cell = document.querySelector(`.tag_edited-by-${place.id}`);
     const versions = book.cells.versionsOf(cell);
     const edited = JSON.parse(place.dataset.edited);
@@ -97,12 +97,18 @@
     let isRunning = false;
     let answered; // the code of every cell when the checks last ran
     const state = () => JSON.stringify(book.cells.versions.map(({ code }) => code));
+    const inputs = source ? [...book.listings.keys()] : book.cells.inputsOf(cell); // A kernel's checks may need any cell.
+    const keptAnswer = book.cells.keepAnswer(`answer of ${place.id}`, answer, () => book.cells.workIn(inputs));
+    /* The edit may have followed the reader from the other language. */
+    const wordings = new Set([edited, ...(book.visit.get(`edit of ${place.id}`) ?? [])]);
+    book.visit.keep(`edit of ${place.id}`, () => [...wordings]);
     const broken = (code) => (code === versions.original ? edited : applied(code, change));
     /* Return the reader's version that the button has replaced whole, because it lacked the lines to change. */
     const replacedWhole = () => versions.earlier.find((code) => code === (unstored ?? book.store.get(name)) && broken(code) === undefined);
     /* Return the code to go back to, if the cell has the edit. It may have been made in another tab, or on an earlier visit. */
     const before = () => {
-      const repaired = [versions.original, ...versions.earlier].find((code) => broken(code) === versions.code) ?? reverted(versions.code, change);
+      const unbroken = wordings.has(versions.code) ? versions.original : versions.earlier.find((code) => broken(code) === versions.code);
+      const repaired = unbroken ?? reverted(versions.code, change);
       return repaired === undefined ? undefined : (replacedWhole() ?? repaired);
     };
     const isSetAside = () => before() !== undefined && replacedWhole() !== undefined;
@@ -137,7 +143,7 @@
       answered = state();
       isRunning = true;
       follow();
-      await check(cell, view).catch((error) => view.say(error.message));
+      await keptAnswer.record(() => check(cell, view).then(() => source?.isFromKernel)).catch((error) => view.say(error.message));
       isRunning = false;
       follow();
       const { top, bottom } = place.getBoundingClientRect();
@@ -150,7 +156,7 @@
     undo.onclick = () => {
       versions.catchUp();
       /* Taking the edit back would lose what the reader has written since, unless the lines are simply put back. */
-      const keepsCurrent = broken(before() ?? versions.code) !== versions.code && versions.code !== edited;
+      const keepsCurrent = broken(before() ?? versions.code) !== versions.code && !wordings.has(versions.code);
       write(before() ?? versions.code, { keepsCurrent });
       answer.replaceChildren();
       if (keepsCurrent) view.say("Your own version is restored. To see what you wrote after the edit, press “Earlier version” below the listing.");
@@ -165,11 +171,12 @@
     document.addEventListener("input", () => setTimeout(follow), { capture: true }); // once the editor has stored its code
     versions.addEventListener("change", follow);
     if (checkAhead) anticipate(place, button, () => checkAhead(cell, edited));
+    if (keptAnswer.restore(source)) answered = state();
     follow();
   };
 
   /* Show the page's buttons. `open` gives a cell an editor, `check` runs the checks for a cell and answers in a view, and
-   * `checkAhead`, which is optional, prepares the answer for a cell's edit. */
+   * `checkAhead`, which is optional, prepares the answer for a cell's edit. A kernel names itself as the `source` of answers. */
   book.offerBreaks = (runner) => places.forEach((place) => offer(place, runner));
 
   /* Return whether a button has set aside the reader's own version of a listing. */

@@ -21,12 +21,6 @@ book.link = (() => {
       const letters = btoa(Array.from(packed, (each) => String.fromCharCode(each)).join(""));
       return `${page}${SENT}${letter}${letters.replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", "")}`;
     },
-    /* Return whether Back or Forward has led to a link that was already opened, and mark it as opened in the history. */
-    isRevisited() {
-      const wasOpened = Boolean(history.state?.isOpened);
-      history.replaceState({ isOpened: true }, "");
-      return wasOpened;
-    },
     /* Return the value encoded in this page's URL, with its letter as `format`, or undefined if there is none. */
     async read() {
       if (!location.hash.startsWith(SENT)) return undefined;

@@ -4,7 +4,7 @@ import { defaultKeymap, history, historyKeymap, indentWithTab } from "./codemirr
 import { python } from "./codemirror/codemirror-lang-python.js";
 import { bracketMatching, indentOnInput, indentUnit, syntaxHighlighting } from "./codemirror/codemirror-language.js";
 import { search, searchKeymap } from "./codemirror/codemirror-search.js";
-import { StateEffect, StateField } from "./codemirror/codemirror-state.js";
+import { EditorState, StateEffect, StateField } from "./codemirror/codemirror-state.js";
 import { Decoration, EditorView, keymap, lineNumbers } from "./codemirror/codemirror-view.js";
 import { tagHighlighter, tags } from "./codemirror/lezer-highlight.js";
 
@@ -45,26 +45,25 @@ export const edit = (field, { run, leave, box }) => {
     return true;
   };
   const runs = ["Shift-Enter", "Ctrl-Enter", "Mod-Enter"].map((key) => ({ key, run: does(run) }));
-  const view = new EditorView({
-    doc: field.value,
-    selection: { anchor: field.selectionStart, head: field.selectionEnd },
-    extensions: [
-      keymap.of([...runs, ...searchKeymap, ...historyKeymap, indentWithTab, { key: "Escape", run: does(leave) }, ...defaultKeymap]),
-      [lineNumbers(), history(), python(), indentUnit.of("    "), indentOnInput(), bracketMatching(), search({ top: true })],
-      [syntaxHighlighting(colours), marked, indents],
-      matchMedia("(max-width: 767.98px)").matches ? EditorView.lineWrapping : [],
-      // Accessibility checkers look for `tabindex`, which editable content doesn't have by default.
-      EditorView.contentAttributes.of({ "aria-label": field.ariaLabel, autocapitalize: "off", spellcheck: "false", tabindex: "0" }),
-      EditorView.updateListener.of(({ docChanged, state }) => {
-        if (!docChanged || state.doc.toString() === field.value) return;
-        field.value = state.doc.toString();
-        field.dispatchEvent(new Event("input"));
-      }),
-    ],
-  });
+  const extensions = [
+    keymap.of([...runs, ...searchKeymap, ...historyKeymap, indentWithTab, { key: "Escape", run: does(leave) }, ...defaultKeymap]),
+    [lineNumbers(), history(), python(), indentUnit.of("    "), indentOnInput(), bracketMatching(), search({ top: true })],
+    [syntaxHighlighting(colours), marked, indents],
+    matchMedia("(max-width: 767.98px)").matches ? EditorView.lineWrapping : [],
+    // Accessibility checkers look for `tabindex`, which editable content doesn't have by default.
+    EditorView.contentAttributes.of({ "aria-label": field.ariaLabel, autocapitalize: "off", spellcheck: "false", tabindex: "0" }),
+    EditorView.updateListener.of(({ docChanged, state }) => {
+      if (!docChanged || state.doc.toString() === field.value) return;
+      field.value = state.doc.toString();
+      field.dispatchEvent(new Event("input"));
+    }),
+  ];
+  const startAfresh = (anchor, head) => EditorState.create({ doc: field.value, selection: { anchor, head }, extensions });
+  const view = new EditorView({ state: startAfresh(field.selectionStart, field.selectionEnd) });
+  // As in a textarea, code that comes from a button or from another tab ends the undo history. Undoing it would lose that version.
   field.addEventListener("input", () => {
-    const { doc } = view.state;
-    if (field.value !== doc.toString()) view.dispatch({ changes: { from: 0, to: doc.length, insert: field.value } });
+    const { doc, selection } = view.state;
+    if (field.value !== doc.toString()) view.setState(startAfresh(Math.min(selection.main.head, field.value.length)));
   });
   field.mark = (lines, css) => view.dispatch({ effects: mark.of({ lines, css }) });
   field.focus = () => view.focus();

@@ -172,7 +172,7 @@ book.levels = {};
       book.share.notify("The game that this link shows is no longer on this page.");
       return;
     }
-    const isReturn = book.link.isRevisited() || !event;
+    const isReturn = book.visit.isRevisited() || !event;
     if (isReturn && (games.has(place) || keptIn(place))) return; // The reader may have played on.
     keep(place);
     await show(place, sent.board, sent.position ?? `.${sent.run}`);
@@ -221,5 +221,6 @@ book.levels = {};
     if (place) addTo(STARRED + place.dataset.shown, detail);
     mark();
   });
+  for (const kind of [SOLVED, STARRED]) book.store.watch(kind, mark);
   mark();
 }
