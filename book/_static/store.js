@@ -90,14 +90,16 @@ book.visit = (() => {
 
   /* Each entry that the page makes in the history names its visit. */
   let isRevisited = isReturn;
-  const nameEntry = (address) => history.replaceState({ ...history.state, visit: name }, "", address);
-  nameEntry();
-  const { state } = history;
-  addEventListener("DOMContentLoaded", () => history.replaceState(state, "")); // Sphinx has just cleared the entry.
+  const setEntry = (notes, address) => history.replaceState({ ...history.state, ...notes, visit: name }, "", address);
+  setEntry();
   addEventListener("popstate", () => {
     isRevisited = history.state?.visit === name;
-    nameEntry();
+    setEntry();
   });
+  /* Sphinx clears the entry when the page has been parsed, which happens between these two listeners. */
+  let parsedEntry;
+  addEventListener("DOMContentLoaded", () => (parsedEntry = history.state), { capture: true });
+  addEventListener("DOMContentLoaded", () => setEntry(parsedEntry));
 
   return {
     /* Whether this page has taken up a visit that was already under way. */
@@ -111,7 +113,11 @@ book.visit = (() => {
     /* Let the page that the tab opens next, which is this one's translation, continue the visit. */
     handOver: () => save(HANDED_OVER),
     /* Change the page's address without leaving the visit. */
-    setAddress: nameEntry,
+    setAddress: (address) => setEntry({}, address),
+    /* Return the notes in the history's present entry, change some of them, or add an entry that Back will leave. */
+    entry: () => history.state ?? {},
+    setEntry,
+    addEntry: (notes) => history.pushState({ ...notes, visit: name }, ""),
     /* Call a function whenever the reader leaves the page. */
     onLeave: (listener) => addEventListener("pagehide", listener),
     /* Call a function whenever the page comes back from the browser's cache, in which case no script starts again. */

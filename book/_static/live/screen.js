@@ -6,13 +6,6 @@
 {
   const { el, button, text } = dsBoard;
 
-  /* Sphinx clears the history's entry when the page has been parsed. */
-  const keepEntry = () => {
-    const { screen } = history.state ?? {};
-    addEventListener("DOMContentLoaded", () => history.replaceState({ ...history.state, screen }, ""));
-  };
-  addEventListener("DOMContentLoaded", keepEntry, { capture: true });
-
   book.Screen = class {
     static get isWanted() {
       return matchMedia("(max-width: 575px)").matches; // as in game.css
@@ -40,12 +33,12 @@
 
     /* Whether the history's current entry is this screen's. */
     get isInHistory() {
-      return history.state?.screen === this.place.dataset.boards;
+      return book.visit.entry().screen === this.place.dataset.boards;
     }
 
     open() {
       if (this.dialog.open) return;
-      if (!this.isInHistory) history.pushState({ ...history.state, screen: this.place.dataset.boards }, "");
+      if (!this.isInHistory) book.visit.addEntry({ screen: this.place.dataset.boards });
       /* The page behind the dialog keeps its length. */
       this.place.style.minHeight = `${this.place.offsetHeight}px`;
       this.dialog.prepend(this.host);
@@ -59,7 +52,7 @@
 
     /* Close the screen, and give its entry in the history to another address in this page. */
     leaveFor(address) {
-      history.replaceState({ ...history.state, screen: undefined }, "");
+      book.visit.setEntry({ screen: undefined });
       this.dialog.close();
       location.replace(address);
     }
