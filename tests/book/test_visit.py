@@ -59,6 +59,7 @@ def reader_with_cache(request, origins):
         yield visitor
 
 
+IN_CHROMIUM = pytest.mark.parametrize("reader_with_cache", ["chromium"], indirect=True)
 STATE = """const all = (selector) => [...place.querySelectorAll(selector)];
   await until(() => all(".ds-watch[data-state=playing]").length === 0);
   const answers = all(".live > div[aria-live]:not(:empty)");
@@ -164,6 +165,16 @@ def test_going_back_shows_a_later_bet_and_takes_back_a_change_of_language(reader
 
 
 @pytest.mark.browser
+@IN_CHROMIUM
+def test_the_other_language_opens_at_the_same_term(reader_with_cache):
+    tab, term = reader_with_cache.open(GLOSSARY), "#term-quorum"
+    scroll_to(tab, term)
+    tab.switch_language()
+    assert_at(tab, term)
+
+
+@pytest.mark.browser
+@IN_CHROMIUM
 def test_a_board_that_resumes_late_stays_where_it_was(reader_with_cache):
     tab = reader_with_cache.open("chapters/tools.html")
     tab.part("article").do("book.cells.reveal(place.querySelector('.draws_a_run'))")

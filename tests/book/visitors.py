@@ -10,7 +10,7 @@ from playwright.sync_api import Error
 
 HELPERS = """
 const until = async (look) => {
-  for (const start = Date.now(); Date.now() - start < 100_000; await new Promise((wake) => setTimeout(wake, 300))) {
+  for (const start = Date.now(); Date.now() - start < 100_000; await new Promise((wake) => setTimeout(wake, 30))) {
     const found = look();
     if (found) return found;
   }
@@ -30,6 +30,8 @@ RECORDERS = """() => {
 """A script that records what a page copies or saves, and turns off the board's animations."""
 LEAVE = "window.isLeft = true; addEventListener('pageshow', () => (window.isLeft = false));"
 """Only a page that comes back from the back/forward cache still has this listener."""
+HAS_ARRIVED = "() => Number(!window.isLeft && document.readyState === 'complete' && location.href !== 'about:blank')"
+"""Firefox may show an empty document between two pages."""
 
 
 class Part:
@@ -99,7 +101,7 @@ class Tab:
         deadline = time.monotonic() + 100
         while time.monotonic() < deadline:
             with suppress(Error, AssertionError):  # Either browser fails while the page is being replaced.
-                if self.evaluate("() => Number(!window.isLeft && document.readyState === 'complete')"):
+                if self.evaluate(HAS_ARRIVED):
                     self.evaluate(RECORDERS)
                     return bool(self.evaluate("() => Number(window.isLeft === false)"))
             time.sleep(0.05)
