@@ -13,12 +13,18 @@ Claims = Mapping[str, tuple[Mapping[str, AnyNode], Mapping[str, Any]]]
 
 
 def lacking(claims: Claims) -> dict[str, type[AnyNode]]:
-    """Return each omission that no claim detects, mapped to the mutated node class."""
+    """Return each omission that no claim detects, mapped to the mutated node class.
+
+    The smallest instance goes first, and a mutant that it detects isn't tried on the larger ones.
+    """
     found = [leave_out(nodes, **claim) for nodes, claim in claims.values()]
-    answers = {answer for omissions in found for answer in omissions.tried}
-    unnoticed = {what for what, _ in answers} - {what for what, is_noticed in answers if is_noticed}
-    changes = [change for omissions in found for change in omissions.changes]
-    return {what: kind for what, others in changes if what in unnoticed for kind in others.values()}
+    kinds = {what: kind for omissions in found for what, others in omissions.changes for kind in others.values()}
+    tried, noticed = set(), set()
+    for omissions in sorted(found, key=lambda each: each.options["max_states"]):
+        vars(omissions)["changes"] = [change for change in omissions.changes if change[0] not in noticed]
+        tried |= {what for what, _ in omissions.tried}
+        noticed |= {what for what, is_noticed in omissions.tried if is_noticed}
+    return {what: kind for what, kind in kinds.items() if what in tried - noticed}
 
 
 def unnoticed(claims: Claims) -> set[str]:
