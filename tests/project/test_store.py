@@ -49,14 +49,14 @@ def for_release_except_one_per_step(parts):
     return parameters
 
 
-STYLES = {path.stem: [pytest.mark.slow] for path in sorted(STORES.glob("*.py"))}
+STYLES = {path.stem: [pytest.mark.slow] for path in sorted(STORES.glob("*.py")) if path.stem != COMPLETE_STORE}
 STYLES["one_class"] = []
 
 
 @pytest.mark.parametrize("style", [pytest.param(style, marks=marks) for style, marks in STYLES.items()])
 def test_correct_stores_pass_in_any_style(style):
-    last = len(PROJECT.steps) if style == COMPLETE_STORE else 4
-    checks = [check for step in range(1, last + 1) for check in scenarios_of(step)]
+    """The next test takes the complete store through these scenarios and all the others."""
+    checks = [check for step in range(1, 5) for check in scenarios_of(step)]
     assert first_failure(import_module(f"tests.project.stores.{style}"), checks) is None
 
 
