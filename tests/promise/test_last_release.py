@@ -1,14 +1,14 @@
 """The examples in the last release's README and guides, and its chapters, run on today's package."""
 
 import doctest
+import json
 import re
 import subprocess
 
-import nbformat
 import pytest
-from nbclient import NotebookClient
 
-from tests.repository import NOTEBOOKS, ROOT
+from tests.repository import NOTEBOOKS, ROOT, code_cells, read, source_of
+from tests.reruns import cells_to_run, errors_in, forked_kernels, outputs_of  # noqa: F401
 
 pytestmark = pytest.mark.slow
 
@@ -34,22 +34,22 @@ def code_of(block):
     return "".join(example.source for example in examples) or block.partition("\n===\n")[0]
 
 
-def as_notebook(page):
+def new_code(page):
+    """Return the cells of a released page, without those that today's chapter still runs."""
     if page.endswith(".ipynb"):
-        return nbformat.reads(released(page), as_version=4)
+        old = [source_of(cell) for cell in code_cells(json.loads(released(page)))]
+        today = [source_of(cell) for cell in code_cells(read(ROOT / page))]
+        return [old[place] for place in cells_to_run(old, today)]
     live, plain = (re.findall(rf"(?ms)^```{kind}\n(.*?)^```$", released(page)) for kind in (r"\{live\}", "python"))
     blocks = [*live[:1], *plain, *live[1:]]  # An example for a file of one's own continues the page's first cell.
     assert blocks
-    return nbformat.v4.new_notebook(cells=[nbformat.v4.new_code_cell(code_of(block)) for block in blocks])
+    return [*map(code_of, blocks)]
 
 
+@pytest.mark.usefixtures("forked_kernels")
 @pytest.mark.parametrize("page", [*GUIDES, *CHAPTERS])
 def test_a_page_of_the_last_release_runs_except_for_the_intended_breaks(page, tmp_path):
-    notebook = as_notebook(page)
-    NotebookClient(notebook, timeout=600, allow_errors=True, resources={"metadata": {"path": tmp_path}}).execute()
-    cells = [cell for cell in notebook.cells if "raises-exception" not in cell.metadata.get("tags", ())]
-    errors = [output for cell in cells for output in cell.get("outputs", ()) if output.output_type == "error"]
-    messages = [f"{error.ename}: {error.evalue}" for error in errors]
+    messages = errors_in(outputs_of(new_code(page), tmp_path))
     assert [message for message in messages if not any(re.search(each, message) for each in BREAKS)] == []
 
 
