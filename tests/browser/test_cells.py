@@ -61,25 +61,22 @@ def printed(page: str, number: int) -> str:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("chapter", [page for page, cells in LIVE_CELLS.items() if cells])
-def test_a_page_prints_the_same_output_as_the_notebook(packed: Path, chapter: str) -> None:
-    cells = [cell for cell in CELLS if cell[0] == chapter]
-    sources = [(LIVE_CELLS[page][number]["source"], page, number) for page, number in cells]
-    for cell, answer in zip(cells, answers(packed, *sources), strict=True):
+def test_a_page_prints_the_same_output_as_the_notebook_and_accepts_right_answers(packed: Path, chapter: str) -> None:
+    sources = [(cell["source"], chapter, number) for number, cell in enumerate(LIVE_CELLS[chapter])]
+    solved = [
+        (f"{found[1]}.check({found[1]}.right[0])", chapter, number)
+        for source, _, number in sources
+        if (found := re.search(r"(\w+\.exercises\.\w+)\.check", source))
+    ]
+    told = answers(packed, *solved, *sources)
+    for question, answer in zip(solved, told[: len(solved)], strict=True):
+        assert answer.startswith("<pre>Right"), question
+        assert "<figure" not in answer, question
+    for number, answer in enumerate(told[len(solved) :]):
+        cell = chapter, number
         expected = f'"{INSTEAD[cell]}" fails' if cell in INSTEAD else printed(*cell).strip()
         assert expected in answer, f"{cell}: a `live` cell must print the same without numpy, or lose its tag"
         assert cell not in INSTEAD or "<figure" in answer, cell  # the shortest counterexample is drawn
-
-
-@pytest.mark.slow
-@pytest.mark.parametrize("chapter", [page for page, cells in LIVE_CELLS.items() if cells])
-def test_a_page_accepts_the_right_answers(packed: Path, chapter: str) -> None:
-    asked = []
-    for page, number in (cell for cell in CELLS if cell[0] == chapter):
-        if found := re.search(r"(\w+\.exercises\.\w+)\.check", LIVE_CELLS[page][number]["source"]):
-            asked.append((f"{found[1]}.check({found[1]}.right[0])", page, number))
-    for question, answer in zip(asked, answers(packed, *asked), strict=True):
-        assert answer.startswith("<pre>Right"), question
-        assert "<figure" not in answer, question
 
 
 @pytest.mark.parametrize(
