@@ -32,6 +32,9 @@ from tools.site.check import PANEL, cells_of, open_notebook, run_cell
 
 pytestmark = pytest.mark.browser
 SPANNER, LAB = "whole_systems/spanner", "consistency/lab_etcd"
+COMMIT = "transactions/two_phase_commit"
+EDITED, UNTOUCHED, EARLIER = "consistency/consistency_models", "tools", "consistency/index"
+OPENED = (SPANNER, LAB, COMMIT, EDITED, UNTOUCHED, EARLIER)
 CORRECTION = "The teacher has corrected this chapter."
 WITHOUT_SCIPY = """\
 import numpy as np
@@ -50,27 +53,32 @@ dials(draw, Dial("sides", (4, 6, 8), 6))
 
 
 @pytest.fixture(scope="module")
-def publish(book, browser, tmp_path_factory):
-    """Return a function that builds a site with a short PDF and one lecture, and returns its folder."""
+def mirror(tmp_path_factory):
     subprocess.run([sys.executable, "-m", "pip", "install", "-r", ROOT / "requirements-site.txt"], check=True)
-    mirror, files = tmp_path_factory.mktemp("mirror"), tmp_path_factory.mktemp("files")
-    wheel_mirror.fill(mirror)
-    lite.write_notebooks(files)
+    folder = tmp_path_factory.mktemp("mirror")
+    wheel_mirror.fill(folder)
+    return folder
+
+
+@pytest.fixture(scope="module")
+def files(book, tmp_path_factory):
+    """Return a folder with the notebooks that the tests open."""
+    folder = tmp_path_factory.mktemp("files")
+    lite.write_notebooks(folder, *(f"{chapter}.ipynb" for chapter in OPENED))
     dice = new_notebook(cells=[new_code_cell(WITHOUT_SCIPY)], metadata={"kernelspec": notebooks.KERNEL})
-    nbformat.write(dice, files / "dice.ipynb")
+    nbformat.write(dice, folder / "dice.ipynb")
+    return folder
 
-    def publish(chapter=check.CHAPTER, path="", correction="", without=()):
-        def write_notebooks(folder):
-            shutil.copytree(files, folder)
-            for file in folder.glob("en/**/*.ipynb") if correction else ():
-                notebook = json.loads(file.read_bytes())
-                notebook["cells"].append(new_markdown_cell(correction))
-                file.write_text(json.dumps(notebook), "utf-8")
 
+@pytest.fixture(scope="module")
+def publish(book, browser, mirror, files, tmp_path_factory):
+    """Return a function that builds a site with a short PDF and one lecture, and returns its folder."""
+
+    def publish(chapter=check.CHAPTER, path="", without=()):
         site = tmp_path_factory.mktemp("site")
         with pytest.MonkeyPatch.context() as patch, serving(mirror) as address:
             patch.setattr(wheels, "CACHE", tmp_path_factory.mktemp("cache"))
-            patch.setattr(lite, "write_notebooks", write_notebooks)
+            patch.setattr(lite, "write_notebooks", partial(shutil.copytree, files))
             patch.setattr(paper, "PRINTED", ("book/index", f"chapters/{SPANNER}", f"chapters/{LAB}"))
             patch.setattr("tools.site.__main__.in_edition", lambda: {"paxos": LECTURES / "paxos.ipynb"})
             patch.setattr(check, "CHAPTER", chapter)
@@ -84,6 +92,22 @@ def publish(book, browser, tmp_path_factory):
 @pytest.fixture(scope="module")
 def site(publish):
     return publish("dice.ipynb")
+
+
+@pytest.fixture
+def corrected(mirror, files, tmp_path, monkeypatch):
+    """Return the folder of another JupyterLite, in which a chapter has been corrected."""
+
+    def write_notebooks(folder):
+        file = shutil.copytree(files, folder) / f"en/{UNTOUCHED}.ipynb"
+        notebook = json.loads(file.read_bytes())
+        notebook["cells"].append(new_markdown_cell(CORRECTION))
+        file.write_text(json.dumps(notebook), "utf-8")
+
+    monkeypatch.setattr(wheels, "CACHE", tmp_path / "cache")
+    monkeypatch.setattr(lite, "write_notebooks", write_notebooks)
+    lite.build(tmp_path / "corrected", str(mirror), mirror / "pyodide-lock.json")
+    return tmp_path / "corrected"
 
 
 @pytest.fixture
@@ -110,14 +134,19 @@ def edit(page, index, source):
     page.evaluate(f"source => {PANEL}.model.cells.get({index}).sharedModel.setSource(source)", source)
 
 
-@pytest.mark.parametrize(("path", "reason"), [("/missing", "could not be fetched"), ("", "is a placeholder")])
-def test_without_wheels_or_after_a_failed_check_the_build_fails(publish, path, reason):
-    with pytest.raises(UnavailableError, match=f"(?s){reason}.*WITHOUT=jupyterlite"):
-        publish(path=path)
+def test_without_wheels_the_build_fails(publish):
+    with pytest.raises(UnavailableError, match=r"(?s)could not be fetched.*WITHOUT=jupyterlite"):
+        publish(path="/missing")
+
+
+def test_after_a_failed_check_the_build_fails(publish, site, monkeypatch):
+    monkeypatch.setattr(lite, "build", lambda folder, *_: shutil.copytree(site / "lite", folder))
+    with pytest.raises(UnavailableError, match=r"(?s)is a placeholder.*WITHOUT=jupyterlite"):
+        publish()
 
 
 def test_a_site_that_leaves_out_jupyterlite_has_the_rest_and_no_link_to_it(publish):
-    folder = publish(without=["jupyterlite"])
+    folder = publish(without=["jupyterlite", "chinese-pdf"])
     assert not (folder / "lite").exists()
     chapter = folder / f"chapters/{SPANNER}.html"
     assert links(chapter, "[href*='lite/'], [href$='slides.html']") == ["spanner.slides.html"]
@@ -164,7 +193,7 @@ def test_without_commit_wait_spanners_claim_fails(visitor):
 
 
 def test_a_chinese_notebook_folds_solutions_translates_hints_and_shows_a_board(visitor):
-    open_notebook(visitor, "lite/lab/index.html?path=zh/transactions/two_phase_commit.ipynb")
+    open_notebook(visitor, f"lite/lab/index.html?path=zh/{COMMIT}.ipynb")
     cells = cells_of(visitor)
     first = next(index for index, cell in enumerate(cells) if cell["cell_type"] == "code")
     solution = next(index for index, cell in enumerate(cells) if "hide-output" in cell["metadata"].get("tags", ()))
@@ -199,8 +228,7 @@ def test_renaming_an_edited_notebook_brings_the_new_version(site, visitor):
     assert opened() == "new = 2"
 
 
-def test_through_a_term_on_nginx_a_student_keeps_edits_and_gets_corrections(site, browser, publish, tmp_path):
-    edited, untouched, earlier = "consistency/consistency_models", "tools", "consistency/index"
+def test_through_a_term_on_nginx_a_student_keeps_edits_and_gets_corrections(site, browser, corrected, tmp_path):
     public = shutil.copytree(site, tmp_path / "public")
     last_month = time.time() - 30 * 24 * 3600  # A browser would reuse such files for days without asking.
     for path in public.rglob("*"):
@@ -209,22 +237,21 @@ def test_through_a_term_on_nginx_a_student_keeps_edits_and_gets_corrections(site
     with nginx(public, SUBPATH, tmp_path) as root:
         with student(browser, tmp_path / "profile", root) as page:
             restore(page, SAVED_NOTEBOOKS)
-            follow_link(page, edited)
+            follow_link(page, EDITED)
             first = next(index for index, cell in enumerate(cells_of(page)) if cell["cell_type"] == "code")
             edit(page, first, "6 * 7")
             assert run_cell(page, first)[0]["data"]["text/plain"] == "42"
             autosave(page)
-            follow_link(page, untouched)
+            follow_link(page, UNTOUCHED)
             autosave(page)
 
-        corrected = publish("dice.ipynb", correction=CORRECTION)
-        shutil.rmtree(public)
-        shutil.copytree(corrected, public)
+        shutil.rmtree(public / "lite")
+        shutil.copytree(corrected, public / "lite")
 
         with student(browser, tmp_path / "profile", root) as page:
-            follow_link(page, edited)
+            follow_link(page, EDITED)
             assert cells_of(page)[first]["source"] == "6 * 7"
-            follow_link(page, untouched)
+            follow_link(page, UNTOUCHED)
             assert cells_of(page)[-1]["source"] == CORRECTION
-            open_notebook(page, f"lite/lab/index.html?path=en/{earlier}.ipynb")
+            open_notebook(page, f"lite/lab/index.html?path=en/{EARLIER}.ipynb")
             assert cells_of(page)[0]["source"] == "My notes from last year."

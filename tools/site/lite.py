@@ -40,10 +40,10 @@ REVALIDATE = """<script>{
 }</script>"""
 
 
-def write_notebooks(folder: Path) -> None:
-    """Write each edition's notebooks into a subfolder that is named after its language."""
+def write_notebooks(folder: Path, *names: str) -> None:
+    """Write each edition's notebooks, or only the named ones, into a subfolder that is named after its language."""
     for language in EDITIONS:
-        command = [sys.executable, "-m", "tools.site.notebooks", str(folder / language)]
+        command = [sys.executable, "-m", "tools.site.notebooks", str(folder / language), *names]
         subprocess.run(command, cwd=ROOT, env=os.environ | {"BOOK": language}, check=True)
 
 

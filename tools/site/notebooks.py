@@ -1,4 +1,4 @@
-"""Write the edition's notebooks for JupyterLite: ``python -m tools.site.notebooks FOLDER``.
+"""Write the edition's notebooks for JupyterLite: ``python -m tools.site.notebooks FOLDER [NAME ...]``.
 
 As in `tools.lab`, which prepares them, the environment variable BOOK selects the language.
 """
@@ -52,15 +52,16 @@ def as_in_lite(chapter: Path, edition: Edition | None = None) -> str:
     return json.dumps(notebook, ensure_ascii=False)
 
 
-def main(folder: Path) -> None:
-    """Write the notebooks and their welcome page."""
+def main(folder: Path, *names: str) -> None:
+    """Write the welcome page and every notebook, or only the named ones, such as `consistency/voting.ipynb`."""
     edition = lab.current_edition()
     folder.mkdir(parents=True, exist_ok=True)
-    for name, chapter in lab.notebooks(edition).items():
+    chapters = lab.notebooks(edition)
+    for name in names or chapters:
         (folder / name).parent.mkdir(parents=True, exist_ok=True)
-        (folder / name).write_text(as_in_lite(chapter, edition), "utf-8")
+        (folder / name).write_text(as_in_lite(chapters[name], edition), "utf-8")
     (folder / "START.md").write_text(lab.welcome(edition, NOTES["welcome"]), "utf-8")
 
 
 if __name__ == "__main__":
-    main(Path(sys.argv[1]))
+    main(Path(sys.argv[1]), *sys.argv[2:])
