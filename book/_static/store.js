@@ -88,6 +88,14 @@ book.visit = (() => {
   addEventListener("pagehide", () => save());
   document.addEventListener("visibilitychange", () => save()); // A phone may discard a hidden tab without any other event.
 
+  const onReturn = (listener) => addEventListener("pageshow", ({ persisted }) => persisted && listener());
+  /* Firefox gives a cached page the storage as it left it, with the copy that the translation has since taken. */
+  onReturn(() => {
+    try {
+      delete sessionStorage[HANDED_OVER];
+    } catch {} // The storage is blocked.
+  });
+
   /* Each entry that the page makes in the history names its visit. */
   let isRevisited = isReturn;
   const setEntry = (notes, address) => history.replaceState({ ...history.state, ...notes, visit: name }, "", address);
@@ -121,6 +129,6 @@ book.visit = (() => {
     /* Call a function whenever the reader leaves the page. */
     onLeave: (listener) => addEventListener("pagehide", listener),
     /* Call a function whenever the page comes back from the browser's cache, in which case no script starts again. */
-    onReturn: (listener) => addEventListener("pageshow", ({ persisted }) => persisted && listener()),
+    onReturn,
   };
 })();

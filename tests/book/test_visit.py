@@ -186,6 +186,15 @@ def test_a_board_that_resumes_late_stays_where_it_was(reader_with_cache):
 
 
 @pytest.mark.browser
+def test_a_reload_keeps_what_a_search_has_revealed_behind_a_bet(reader):
+    page = reader.open("chapters/consistency/voting.html?highlight=quorum&passage=is+called+a", whole=False)
+    passage = page.locator("article p", has_text="is called a quorum")
+    expect(passage).to_be_visible()
+    page.reload()
+    expect(passage).to_be_visible()
+
+
+@pytest.mark.browser
 def test_going_back_closes_a_phones_menu(page):
     page.set_viewport_size({"width": 390, "height": 800})
     page.goto(GLOSSARY)
