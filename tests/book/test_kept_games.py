@@ -44,7 +44,7 @@ def test_every_round_of_a_puzzle_survives_from_its_first_moment(visitor):
     board.press("hint", "hint")
     board.do(FOLLOW_THE_HINTS)
     board.press("onward")
-    board.shows("Round 3")
+    board.do("await until(() => place.querySelector('.db-title').innerText.includes('Round 3'))")
     assert_that_a_reload_keeps(tab, board)
 
     board.press("Skip round", "option 0")
