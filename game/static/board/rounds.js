@@ -123,23 +123,31 @@
 
     /* Return to the `screen` of a position. Each of them depends on the player's design, if there is one. */
     async reopen(screen, attack) {
+      const rounds = screen === "closing" && (await this.developAlbum()); // first, or the blueprint would show meanwhile
       if (screen !== "closing" || this.draft) await this.design();
-      if (screen === "closing") await this.finish();
+      if (screen === "closing") await this.finish(rounds);
       else if (screen === "attack" && this.designer?.design) this.designer.ship().pauseAt(attack);
     }
 
-    /* Show the closing screen, from which every round can be played again. */
-    async finish() {
-      const { game } = this;
-      const { level, options } = game;
+    /* Return what the closing screen shows of each round. This may have to download the rounds that the player has won. */
+    developAlbum() {
+      const { options } = this.game;
       const { prequel } = options;
-      this.describeShown = () => ({ screen: "closing" });
       const played = [
         ...(prequel ? [{ action: "prequel", number: 1, ...prequel }] : []),
         { action: "back", number: options.round ?? 1, go: () => this.returnToFirstRound(), photo: options.photo },
         ...this.changes.map((_, place) => ({ action: `change ${place}`, number: place + 2, go: () => this.deploy(place), photo: options.photoOf(place + 1) })),
       ];
-      const rounds = await Promise.all(played.map(async (round) => ({ ...round, ending: await round.photo.develop() })));
+      return Promise.all(played.map(async (round) => ({ ...round, ending: await round.photo.develop() })));
+    }
+
+    /* Show the closing screen, from which every round can be played again. */
+    async finish(developed) {
+      const { game } = this;
+      const { level, options } = game;
+      const { prequel } = options;
+      this.describeShown = () => ({ screen: "closing" });
+      const rounds = developed ?? (await this.developAlbum());
       const happyRun = this.designer?.winner?.attack ?? ((await prequel?.photo.level()) ?? level).normalRun;
       const happyEnding = (happyRun.at(-1)?.scene ?? level.opening).tableau;
       const screen = dsBoard.drawClosing(game, { rounds, happyEnding, redesign: level.hasBlueprint && (() => this.design()) });
