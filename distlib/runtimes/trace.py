@@ -206,16 +206,19 @@ class Trace(Sequence[Event]):
         nodes: dict[str, Node[Any, Any] | None] = dict.fromkeys(self.names)
         saved: dict[str, Any] = dict.fromkeys(self.names)
         in_flight: dict[int | None, tuple[str, str, Any]] = {}
+        duplicates: dict[int | None, int] = {}  # In a simulation, both arrivals have the SEND as their cause.
         history: list[tuple[str, Invoke | Complete]] = []
         for event in self.events:
             if event.kind is Kind.CRASH or event.state is not None:
                 nodes[event.node] = event.state
             if event.kind is Kind.START or (event.kind is Kind.SAVE and event.note != "unforced"):
                 saved[event.node] = event.value
-            elif event.kind is Kind.SEND:
+            elif event.kind in (Kind.SEND, Kind.DUPLICATE):
                 in_flight[event.number] = (event.node, event.peer or "", event.value)
+                if event.kind is Kind.DUPLICATE:
+                    duplicates[event.cause] = event.number
             elif event.kind in (Kind.DELIVER, Kind.LOSE):
-                in_flight.pop(event.cause, None)
+                in_flight.pop(event.cause if event.cause in in_flight else duplicates.get(event.cause), None)
             elif event.kind is Kind.INVOKE:
                 history.append((event.node, Invoke(event.value)))
             elif event.kind is Kind.COMPLETE:

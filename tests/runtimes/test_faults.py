@@ -29,6 +29,7 @@ from distlib.runtimes.faults import (
 )
 from distlib.runtimes.simulator.simulation import simulate
 from distlib.runtimes.trace import Kind
+from distlib.transactions.two_phase_commit import banks
 
 MESSAGES = 4000
 
@@ -493,3 +494,10 @@ def test_numbers_and_names_may_come_from_numpy_and_from_sets():
 )
 def test_a_fault_lists_the_nodes_that_it_affects(fault, names):
     assert nodes_of(fault) == names
+
+
+@pytest.mark.parametrize("until_seconds", [0.0005, 0.0025, 0.004, 0.007])
+def test_a_traces_final_world_has_the_duplicates_that_are_still_in_flight(until_seconds):
+    link = Link(latency=Exponential(0.001), loss_probability=0.1, duplicate_probability=0.7)
+    runs = [simulate(banks(2), seed=seed, until_seconds=until_seconds, network=Network(link)) for seed in range(20)]
+    assert [Counter(run.trace.world.in_flight) for run in runs] == [Counter(run.world.in_flight) for run in runs]
