@@ -8,8 +8,7 @@ from pathlib import Path
 from distlib._reading.quantities import SECONDS
 from distlib._reading.wording import shortened
 from distlib.planning import _places, _units
-from distlib.planning._command import doubts, rates, toml
-from distlib.planning._command.doubts import Withheld
+from distlib.planning._command import rates, toml
 from distlib.planning._command.files import InputError
 from distlib.planning._command.outages.settings import replay_table
 from distlib.planning._command.report import SYSTEMS, UNMODELLED, Plan, quorum_problem
@@ -21,6 +20,7 @@ from distlib.planning._command.round_trips import (
     varying_duration,
 )
 from distlib.planning._command.toml import Entry
+from distlib.planning._command.withheld import Withheld, misspelt_domains, undeclared_witnesses, unnamed_system
 from distlib.planning._network import Duration
 from distlib.planning._wording import suggestion
 from distlib.planning.availability import Failures
@@ -130,12 +130,12 @@ def read_plan(path: Path) -> Plan:
         clients=list(clients),
     )
     timed = _places.all_domains(place for pair in round_trips.delays for place in pair)
-    withheld += doubts.misspelt_domains(replicas, _distinct_places(settings, outages), timed)
+    withheld += misspelt_domains(replicas, _distinct_places(settings, outages), timed)
     withheld += [Withheld(("latency",), str(error)) for error in round_trips.doubts]
     if protocol in _ONLY_FOR["witnesses"] and "witnesses" not in settings:
-        withheld += doubts.undeclared_witnesses(replicas, leader)
+        withheld += undeclared_witnesses(replicas, leader)
     if protocol == "raft":
-        withheld += doubts.unnamed_system(settings, len(holders), "disk" in settings and disk == 0)
+        withheld += unnamed_system(settings, len(holders), "disk" in settings and disk == 0)
     replay = None
     if has_downtime and (recorded := settings.get("outages")):
         try:

@@ -7,7 +7,7 @@ from pathlib import Path
 
 from distlib.planning import _places
 from distlib.planning._command import config, report
-from distlib.planning._command.doubts import Figures
+from distlib.planning._command.withheld import Figures
 from distlib.planning.availability import Downtime
 from distlib.planning.deployment import Deployment
 from distlib.planning.latency import Latency

@@ -8,9 +8,9 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple, cast
 
-from distlib.planning._command.doubts import Figures, Withheld
 from distlib.planning._command.outages.result import OutageReplay, designs, sampling_remarks, what_was_read
 from distlib.planning._command.round_trips import RoundTrip
+from distlib.planning._command.withheld import Figures, Withheld
 from distlib.planning._network import Pair
 from distlib.planning._units import duration, rounded
 from distlib.planning.availability import _MAX_FLEXIBLE_REPLICAS, Downtime
