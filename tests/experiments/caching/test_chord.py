@@ -27,7 +27,7 @@ def test_a_node_that_restarts_unnoticed_moves_its_successor_backwards_round_the_
 
 @pytest.mark.parametrize("name", ["lookup", "all-lookups"], ids=["explore", "stress"])
 def test_a_control_that_names_no_property_is_told_to(name):
-    with pytest.raises(AssertionError, match=r"Add breaks=.*tables/caching/chord\.py"):
+    with pytest.raises(AssertionError, match=rf"The claim {name!r} checks properties.* as `breaks`"):
         fails(CHAPTER, name, Mistake())
 
 
