@@ -57,7 +57,7 @@ from tools.outputs import EVIDENCE, UNCOMPARED, WIDGET_VIEW, difference, is_fold
 __all__ = ["ChapterError", "canonical", "find", "main", "run"]
 
 CHAPTERS = Path(__file__).resolve().parents[1] / "chapters"
-TIMEOUT_SECONDS = 120
+TIMEOUT_SECONDS = 300
 KERNEL = {"display_name": "Python 3", "language": "python", "name": "python3"}
 LANGUAGE = {
     "codemirror_mode": {"name": "ipython", "version": 3},
