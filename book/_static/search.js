@@ -32,10 +32,11 @@ document.addEventListener("DOMContentLoaded", () => {
 
   /* Find where the chapters define the glossary's term that the query names. Its spelling decides between terms with the same stems. */
   const definitions = (query, stems) => {
-    const isTerm = (own) => own.length === stems.size && own.every((stem) => stems.has(stem));
+    const typed = query.toLowerCase();
+    const isNamed = (term, own = stemsOf(term)) => term === typed || (own.length === stems.size && own.every((stem) => stems.has(stem)));
     const isDefinition = ([page, anchor]) => anchor && Search._index.docnames[page].startsWith("chapters/");
-    const terms = Object.entries(Search._index.indexentries).filter(([term, places]) => places.some(isDefinition) && isTerm(stemsOf(term)));
-    const [, places = []] = book.best(terms, ([term]) => [term === query.toLowerCase(), query.toLowerCase().includes(term)]) ?? [];
+    const terms = Object.entries(Search._index.indexentries).filter(([term, places]) => places.some(isDefinition) && isNamed(term));
+    const [, places = []] = book.best(terms, ([term]) => [term === typed, typed.includes(term)]) ?? [];
     return places.filter(isDefinition).map((place) => resultAt(place, WHOLE_QUERY));
   };
 
@@ -98,14 +99,16 @@ document.addEventListener("DOMContentLoaded", () => {
   const CHAPTERS_FIRST = 3;
   const search = Search._performSearch;
   Search._performSearch = (query, stems, ...parsed) => {
-    const results = [...definitions(query, stems), ...search(query, stems, ...parsed).reverse()];
+    const defined = definitions(query, stems);
+    const results = [...defined, ...search(query, stems, ...parsed).reverse()];
     const text = oncePerPage(results.filter((result) => !isReference(result)));
     const pages = results.filter((result) => isReference(result) && !result[2].startsWith("#distlib."));
     const entries = entriesNamed(query);
     if (/\bapi\b|\bdistlib\b/i.test(query)) return [...entries, ...pages, ...text].reverse();
     // Dots alone don't make a name ours, because other products have them in their settings: `min.insync.replicas`.
     const isQualified = query.includes(".") && entries.some(([, title]) => title.endsWith(`.${query.trim()}`));
-    const looksLikeCode = isQualified || /\w_\w[^.]*$|\.[A-Z]|\(\)|^[A-Z][a-z]+[A-Z][a-z]/.test(query);
+    const isCamelCase = /^[A-Z][a-z]+[A-Z][a-z]/.test(query) && !defined.length; // FloodSet is an algorithm too.
+    const looksLikeCode = isQualified || isCamelCase || /\w_\w[^.]*$|\.[A-Z]|\(\)/.test(query);
     const early = looksLikeCode ? entries : entries.filter(([page]) => page === "book/reference").slice(0, 1);
     text.splice(looksLikeCode ? 0 : CHAPTERS_FIRST, 0, ...early);
     return [...text, ...entries.filter((entry) => !early.includes(entry)), ...pages].reverse();

@@ -51,9 +51,13 @@ document.addEventListener("DOMContentLoaded", () => {
     text.replace(QUESTION, " ").replace(ENGLISH_QUESTION, " ").replace(GENERIC_ENDING, "").replace(POSSESSIVE, "").trim() || text;
 
   /* Return the stems of a phrase, which match it in another order or form too. */
+  const stemmed = new Map();
   const stemsOf = (phrase) => {
-    const words = splitQuery(withoutQuestion(phrase).toLowerCase()).filter((word) => !stopwords.includes(word));
-    return [...new Set(words.map((word) => stemmer.stemWord(word)))];
+    if (!stemmed.has(phrase)) {
+      const words = splitQuery(withoutQuestion(phrase).toLowerCase()).filter((word) => !stopwords.includes(word));
+      stemmed.set(phrase, [...new Set(words.map((word) => stemmer.stemWord(word)))]);
+    }
+    return stemmed.get(phrase);
   };
 
   /* Split Chinese into words. A character that would stand alone joins its neighbour, as in 三阶段 and 检查点. */

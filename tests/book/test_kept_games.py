@@ -136,8 +136,9 @@ def test_a_second_tab_erases_no_star_and_no_medal(visitor):
 
 def test_a_game_on_a_chapters_board_survives(visitor):
     tab = read(visitor())
-    tab.part(".draws_a_run", "Figure 26.6").do("place.scrollIntoView({ behavior: 'instant' })")
-    tab.part(".draws_a_run", "Figure 26.6").press("Watch and play this run", "Next step", "Take over from here", "lose")
+    figure = tab.part(".draws_a_run", "Announcing the decision before logging it")
+    figure.do("place.scrollIntoView({ behavior: 'instant' })")
+    figure.press("Watch and play this run", "Next step", "Take over from here", "lose")
     board = tab.part(".draws_a_run .db-board")
     assert "Alice" not in board.shows("Ann’s bank")
     assert_that_a_reload_keeps(tab, board)
