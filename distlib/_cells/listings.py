@@ -19,7 +19,7 @@ from textwrap import wrap
 from typing import Any
 from zlib import crc32
 
-from distlib.runtimes._library import in_library
+from distlib._library import in_library
 
 Edits = dict[tuple[Any, str], tuple[dict[str, Any], dict[str, Any]]]
 _in_force: Edits = {}
@@ -212,9 +212,8 @@ def enforce(edits: Edits) -> Edits:
                 _set(original, name, mine)
     topics = [".".join(original.__module__.split(".")[:2]) for original, _ in before | edits]
     for name, module in [*sys.modules.items()] if topics else ():
-        for value in (
-            vars(module).values() if in_library(name, "runtimes") or name.startswith(("__main__", *topics)) else ()
-        ):
+        is_affected = in_library(name, "runtimes") or name.startswith(("__main__", *topics))
+        for value in vars(module).values() if is_affected else ():
             if hasattr(type(value), "cache_clear"):  # It may hold what the earlier code did.
                 value.cache_clear()
     return before

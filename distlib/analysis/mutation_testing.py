@@ -22,12 +22,12 @@ from traceback import walk_tb
 from typing import Any, NamedTuple
 
 from distlib._cells import hooks
+from distlib._library import in_library
 from distlib.analysis.effect_sites import OPTIONAL, Place, Places
 from distlib.analysis.mutants import LEFT_OUT, USELESS, _converted, _Mutant, altered, leaving_out, named
 from distlib.byzantine import Byzantine
 from distlib.node import AnyNode, Effect, World, handler_of
 from distlib.runtimes._claims import around, read_claims
-from distlib.runtimes._library import in_library
 from distlib.runtimes.explorer._limits import Limit
 from distlib.runtimes.explorer._reachability import _diagnoses
 from distlib.runtimes.explorer.breadth_first import Bounds, Search

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from difflib import get_close_matches
 
+from distlib._library import in_library
 from distlib.node import Message, Node, handler_of
-from distlib.runtimes._library import in_library
 from distlib.runtimes._values_only.bytecode import function_in
 from distlib.runtimes._values_only.reach import Reach
 from distlib.runtimes._values_only.refusals import Site, site_of

@@ -22,8 +22,8 @@ from traceback import FrameSummary, walk_tb
 from types import FrameType
 from typing import Any, NamedTuple, TypeAlias
 
+from distlib._library import in_library
 from distlib.node import Effect, Message, Node
-from distlib.runtimes._library import in_library
 from distlib.runtimes._misspellings import _subclasses
 from distlib.runtimes._source import _parse
 from distlib.runtimes.validation import _is_in_a_cell, require_step

@@ -15,9 +15,9 @@ from functools import cache
 from operator import eq, is_
 from typing import Any, TypeAlias
 
+from distlib._library import in_library
 from distlib.node import Map, Node
 from distlib.runtimes._copying import attributes
-from distlib.runtimes._library import in_library
 
 Comparison: TypeAlias = Callable[[Any, Any], bool]
 

@@ -10,8 +10,8 @@ from pathlib import Path
 from types import TracebackType
 from typing import Any, Literal, NoReturn, TypeAlias, get_args
 
+from distlib._library import MACHINERY, in_library
 from distlib.node import Effect, Effects, Node, World, _is_value, require_value
-from distlib.runtimes._library import MACHINERY, in_library
 
 Network: TypeAlias = Literal["set", "multiset", "fifo"]
 """The network models that the `messages` argument can name."""

@@ -14,7 +14,7 @@ from distlib._cells.answer.interrupted import run_so_far
 from distlib._cells.answer.sentences import repetition
 from distlib._cells.answer.teller import SO_FAR, Teller
 from distlib._cells.answer.time_limit import OutOfTime
-from distlib.runtimes._library import in_library
+from distlib._library import in_library
 from distlib.runtimes._mistakes import _explained
 from distlib.runtimes._slips import Slip
 from distlib.runtimes.explorer.verdict import _failure
