@@ -366,8 +366,9 @@ def test_a_bet_reaches_the_kernel_and_survives_an_edit_of_its_cell(server, tab, 
 
 
 def test_the_calculator_and_a_board_work_in_the_page(server, tab, page):
-    tab.open(server, "chapters/commit_latency.html")
-    tab.press("calculator()", "Try any value")
+    tab.open(server, SHORT_CHAPTER)
+    tab.write(1, "from distlib.planning.calculator import calculator\ncalculator()")
+    tab.run(1)
     summary = page.locator(".kernel-dials output")
     before = summary.text_content()
     page.get_by_label("failover time: any number").fill("123")
