@@ -28,7 +28,14 @@ from typing import Any
 import tinycss2  # type: ignore[import-untyped]
 from sphinx.application import Sphinx
 
-LARGE_STYLE_SHEETS = ("styles/pydata-sphinx-theme.css", "sphinx-design.min.css", "mystnb.*.css", "proof.css")
+LARGE_STYLE_SHEETS = (
+    "styles/pydata-sphinx-theme.css",
+    "styles/sphinx-book-theme.css",
+    "basic.css",
+    "sphinx-design.min.css",
+    "mystnb.*.css",
+    "proof.css",
+)
 OWN_FILES = ("*.js", "*.css", "live/*.js", "live/*.css")
 CHECKSUMMED = "worker.js"
 """The one script that has to stay as it is."""
@@ -38,6 +45,9 @@ SEARCH_SCRIPTS = re.compile(
 )
 TABS_SCRIPT = re.compile(r"<script [^>]*/design-tabs\.js[^>]*></script>")
 OPTIONAL_SCRIPT = re.compile(r"<script [^>]*/optional\.js[^>]*></script>")
+TOGGLE_SCRIPT = re.compile(r"<script [^>]*/togglebutton\.js[^>]*></script>")
+TOGGLE = re.compile(r'class="(?:(?:[^"]* )?toggle[ "]|(?=[^"]*\badmonition\b)[^"]*\bdropdown\b)')
+"""What that script folds: `.toggle` and `.admonition.dropdown`."""
 HIDDEN_TOGGLES = re.compile(r'<button class="pst-navbar-icon sidebar-toggle .*?</button>', re.DOTALL)
 """The menu buttons in the hidden top bar. The theme connects only the first of each kind, so these have to go."""
 NAME = re.compile(r"[\w-]+")
@@ -50,6 +60,7 @@ def lighter_page(html: str, *, searches: bool) -> str:
     html = HIDDEN_TOGGLES.sub("", ICON_SCRIPT.sub("", html))
     html = html if "sd-tab-set" in html else TABS_SCRIPT.sub("", html)
     html = html if ' id="optional-' in html else OPTIONAL_SCRIPT.sub("", html)
+    html = html if TOGGLE.search(html) else TOGGLE_SCRIPT.sub("", html)
     return html if searches else SEARCH_SCRIPTS.sub("", html)
 
 
