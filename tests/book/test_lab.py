@@ -189,7 +189,8 @@ def test_the_login_cookie_belongs_to_a_path_that_only_the_token_reveals(browser,
             reply = other.request.get(address.partition("?")[0] + page)
             assert reply.status == 403
             assert path.strip("/") not in f"{reply.url} {reply.headers} {reply.text()}"
-        assert other.request.get(address.replace("/?", "/api/kernels?"), max_redirects=0).status == 200
+        kernels = other.request.get(address.replace("/?", "/api/kernels?"), max_redirects=0).json()
+        assert isinstance(kernels, list)  # A refusal is a dictionary, and the other tests may have left kernels.
 
 
 def test_a_stored_notebook_shows_its_figures_although_it_is_untrusted(browser, address, workbook) -> None:
