@@ -19,8 +19,6 @@ from tests.book.visitors import Part
 
 pytestmark = pytest.mark.browser
 
-IN_ONE_BROWSER = pytest.mark.parametrize("visitor", ["chromium"], indirect=True)
-"""For what the book's own scripts decide. Other tests write and read each kind of link in both browsers."""
 PUZZLES, COVER = "book/puzzles.html", "book/index.html"
 HORSE = "[data-boards=vote-then-save]"
 OLD_LINK = f"{PUZZLES}#sent=dq1ZKyk8sSlGyUirLL0nVLclIzdMtTixLVdJRKirNAwoHZBmkppgV-FekR4QFpIYWeUQZGJfkxhua5sYr1QIA"
@@ -63,7 +61,6 @@ def test_a_link_to_a_cells_board_has_its_losses_and_its_open_list(visitor):
     sent.shows("The network loses “Prepare”")
 
 
-@IN_ONE_BROWSER
 def test_a_link_to_a_paused_replay_opens_at_the_same_step(visitor):
     figure = read(visitor()).part(".draws_a_run", "Announcing the decision before logging it")
     figure.press("Watch and play this run", *["Next step"] * 3)
@@ -143,7 +140,6 @@ def test_a_reload_keeps_the_covers_moves_and_a_new_visit_starts_afresh(page):
     board.shows("Your turn")
 
 
-@IN_ONE_BROWSER
 def test_the_cover_can_be_shared_in_the_middle_of_a_game(visitor):
     board = visitor().open(COVER).part(".board-place")
     board.press("Your turn", "deliver coordinator>p1", "crash coordinator")
@@ -217,7 +213,6 @@ def test_an_old_link_replays_its_run_and_taking_over_at_the_start_earns_the_star
         ({"position": {"change": 9}}, "no longer in the book"),
     ],
 )
-@IN_ONE_BROWSER
 def test_a_link_says_so_if_it_cannot_be_played_whole(visitor, sent, words):
     visitor().open(link_to(PUZZLES, "d", board="vote-then-save", **sent)).part(HORSE).shows(words)
 

@@ -22,7 +22,7 @@ from tests.book import wheel_mirror
 from tests.book.conftest import serving
 from tests.book.term import SAVED_NOTEBOOKS, autosave, follow_link, nginx, restore, student
 from tests.book.test_publishing import SUBPATH, StrictHost
-from tests.repository import ROOT
+from tests.repository import NOTEBOOKS, ROOT
 from tools import paper
 from tools.lectures import LECTURES
 from tools.site import PARTS, UnavailableError, check, lite, notebooks, wheels
@@ -132,6 +132,14 @@ def links(page, selector):
 
 def edit(page, index, source):
     page.evaluate(f"source => {PANEL}.model.cells.get({index}).sharedModel.setSource(source)", source)
+
+
+def test_every_notebook_is_prepared_for_jupyterlite_in_both_languages(book, tmp_path):
+    lite.write_notebooks(tmp_path)
+    for language in ("en", "zh"):
+        for chapter in NOTEBOOKS:
+            notebook = json.loads((tmp_path / language / chapter.relative_to(ROOT / "chapters")).read_bytes())
+            assert notebook["metadata"]["kernelspec"] == notebooks.KERNEL, chapter
 
 
 def test_without_wheels_the_build_fails(publish):
