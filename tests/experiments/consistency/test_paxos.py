@@ -7,6 +7,7 @@ from distlib import simulate, stress
 from distlib.consistency import paxos
 from distlib.node import SetTimer
 from distlib.runtimes.faults import Link, Network
+from tests.compiling import with_source
 from tests.experiments.editing import cells_of, experiment
 from tests.experiments.protocol_check import check_after_edit
 
@@ -33,7 +34,7 @@ def retrying_leader():
     line = "class RetryingLeader(paxos.Leader):"
     sources, _ = cells_of(CHAPTER)
     names = {"paxos": paxos, "SetTimer": SetTimer}
-    exec(next(source for source in sources if source.startswith(line)), names)
+    exec(with_source(next(source for source in sources if source.startswith(line))), names)
     return names["RetryingLeader"]
 
 
