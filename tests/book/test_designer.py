@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from functools import cache
-
 import pytest
 from playwright.sync_api import expect
 
@@ -11,16 +9,12 @@ from distlib.puzzles import PUZZLES
 from game import games
 from tests.book.playing import board_of, open_solved_puzzles, press, return_to_the_cover, ship, skip_to_the_blueprint
 from tests.book.reader import barriers_in_either_theme
+from tests.game.levels import designs
 
 pytestmark = pytest.mark.browser
 
 PHONE = {"width": 390, "height": 844}
 OVERFLOW = "dialog => dialog.scrollHeight - dialog.clientHeight"
-
-
-@cache
-def designs(name):
-    return games.blueprint(name).level(games.arguments(name))["designs"]
 
 
 def covers_blueprint(page, address="/book/index.html"):
