@@ -29,6 +29,7 @@ LIMITS_FILES = pytest.mark.skipif(sys.platform == "win32", reason="Windows has n
         ("import time; time.sleep(0.02); return self, ()", "uses `time`"),
         ("import tempfile; tempfile.TemporaryFile()", "uses `tempfile`"),
         ("return None", "must return (node, tuple of effects)"),
+        ("return self", "Line 5: return self"),
         ("from distlib.node import Choose; return self, (Choose('coin', 'HT'),)", "support random choices"),
         ("return self, (Send('nobody', 1),)", "sends a message to 'nobody'"),
         ("this is no Python", "Line 5: this is no Python"),
